@@ -67,5 +67,5 @@ pub(crate) async fn load_snapshot(
     at: Option<evidence::time::Micros>,
 ) -> Result<::api::backend::IncidentSnapshot, ::api::error::ApiError> {
     let (backend, session) = request::request_context().await?;
-    backend.load_snapshot(&session, slug, at).await
+    backend.incidents.load_snapshot(&session, slug, at).await
 }

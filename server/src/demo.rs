@@ -222,7 +222,7 @@ pub(crate) async fn clock(store: &dyn Ledgers) -> Result<Clock, DemoError> {
 /// # Errors
 /// Returns the message of a [`DemoError`].
 pub async fn prepare(engine: &Engine) -> Result<(), String> {
-    engine.set_demo_users(people());
+    engine.access.set_demo_users(people());
     install(engine).await.map_err(|error| error.to_string())
 }
 

@@ -21,7 +21,7 @@ pub async fn sign_in(
     #[server(default)] next: String,
 ) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    start_session(&backend.sign_in(&name, &password).await?).await?;
+    start_session(&backend.accounts.sign_in(&name, &password).await?).await?;
     redirect_locally(&next);
     Ok(())
 }
@@ -30,7 +30,7 @@ pub async fn sign_in(
 #[server(prefix = "/rpc", endpoint = "create-admin")]
 pub async fn create_admin(secret: String, name: String, password: String) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    start_session(&backend.create_admin(&secret, &name, &password).await?).await?;
+    start_session(&backend.accounts.create_admin(&secret, &name, &password).await?).await?;
     redirect_locally("/");
     Ok(())
 }
@@ -40,7 +40,7 @@ pub async fn create_admin(secret: String, name: String, password: String) -> Res
 pub async fn sign_out() -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
     if let Some(cookie) = session_cookie() {
-        backend.sign_out(&cookie).await;
+        backend.accounts.sign_out(&cookie).await;
     }
     clear_cookies()?;
     leptos_axum::redirect("/sign-in");
@@ -50,14 +50,14 @@ pub async fn sign_out() -> Result<(), ApiError> {
 #[server(prefix = "/rpc", endpoint = "sign-in-methods", input = GetUrl, output = Text)]
 pub async fn list_sign_in_methods() -> Result<SignInMethods, ApiError> {
     let (backend, _) = request_context().await?;
-    Ok(backend.administration().sign_in_methods())
+    Ok(backend.accounts.sign_in_methods())
 }
 
 #[server(prefix = "/rpc", endpoint = "account-access", input = GetUrl, output = Text)]
 pub async fn load_account_access() -> Result<AccountAccess, ApiError> {
     let (backend, session) = request_context().await?;
     let cookie = session_cookie().unwrap_or_default();
-    backend.administration().load_account_access(&session, &cookie).await
+    backend.accounts.load_account_access(&session, &cookie).await
 }
 
 /// Ends one of the caller's other sessions, or all of them without an `id`.
@@ -65,7 +65,7 @@ pub async fn load_account_access() -> Result<AccountAccess, ApiError> {
 pub async fn end_sessions(id: Option<String>) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let cookie = session_cookie().unwrap_or_default();
-    backend.administration().end_other_sessions(&session, &cookie, id.as_deref()).await
+    backend.accounts.end_other_sessions(&session, &cookie, id.as_deref()).await
 }
 
 /// Signs the account out everywhere else.
@@ -79,7 +79,7 @@ pub async fn change_password(
     if password != confirmation {
         return Err(invalid("change the password", "the two new passwords differ"));
     }
-    let cookie = backend.administration().change_password(&session, &current, &password).await?;
+    let cookie = backend.accounts.change_password(&session, &current, &password).await?;
     start_session(&cookie).await
 }
 
@@ -87,7 +87,7 @@ pub async fn change_password(
 #[server(prefix = "/rpc", endpoint = "preview-invitation", output = Text)]
 pub async fn preview_invitation(secret: String) -> Result<InvitationPreview, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().preview_invitation(&session, &secret).await
+    backend.members.preview_invitation(&session, &secret).await
 }
 
 /// The name under which the caller would follow a link; `None` if they would become a new guest.
@@ -95,7 +95,7 @@ pub async fn preview_invitation(secret: String) -> Result<InvitationPreview, Api
 #[server(prefix = "/rpc", endpoint = "joining-name", output = Text)]
 pub async fn find_joining_name(secret: String) -> Result<Option<String>, ApiError> {
     let (backend, session) = request_context().await?;
-    if session.account().is_some() || backend.is_returning_guest(&session, &secret).await? {
+    if session.account().is_some() || backend.members.is_returning_guest(&session, &secret).await? {
         Ok(session.me.map(|me| me.name.name))
     } else {
         Ok(None)
@@ -108,11 +108,11 @@ pub async fn find_joining_name(secret: String) -> Result<Option<String>, ApiErro
 pub async fn join(secret: String, #[server(default)] name: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let slug = if session.account().is_some() {
-        backend.join_with_account(&session, &secret).await?
-    } else if backend.is_returning_guest(&session, &secret).await? {
-        backend.join_as_returning_guest(&session, &secret).await?
+        backend.members.join_with_account(&session, &secret).await?
+    } else if backend.members.is_returning_guest(&session, &secret).await? {
+        backend.members.join_as_returning_guest(&session, &secret).await?
     } else {
-        let (cookie, slug) = backend.join_as_guest(&secret, &name).await?;
+        let (cookie, slug) = backend.members.join_as_guest(&secret, &name).await?;
         start_session(&cookie).await?;
         slug
     };
@@ -124,7 +124,7 @@ pub async fn join(secret: String, #[server(default)] name: String) -> Result<(),
 #[server(prefix = "/rpc", endpoint = "revoke-join-link")]
 pub async fn revoke_join_link(slug: Slug, link: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.revoke_join_link(&session, &slug, &link).await
+    backend.members.revoke_join_link(&session, &slug, &link).await
 }
 
 /// Signs in as a demo user. Available only in the demo.
@@ -134,7 +134,7 @@ pub async fn become_person(
     #[server(default)] next: String,
 ) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    start_session(&backend.sign_in_as_demo_user(&person).await?).await?;
+    start_session(&backend.accounts.sign_in_as_demo_user(&person).await?).await?;
     redirect_locally(&next);
     Ok(())
 }
@@ -151,7 +151,8 @@ pub async fn choose_zone(
         name => {
             let why = format!("there is no zone \"{name}\"; use a name such as Europe/Berlin");
             backend
-                .find_zone(name, backend.now())
+                .incidents
+                .find_zone(name, backend.incidents.now())
                 .ok_or_else(|| invalid("choose a zone", &why))?
                 .name
         }

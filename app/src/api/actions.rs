@@ -64,7 +64,7 @@ pub async fn moved(
     after: Window,
 ) -> Result<String, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.describe_change(&session, &slug, evidence, (before, after)).await
+    backend.analyses.describe_change(&session, &slug, evidence, (before, after)).await
 }
 
 /// Records a completed action. `action` may name its proposal, or the timeline entry that it
@@ -164,5 +164,5 @@ async fn parse_effect(
     let (backend, session) = request_context().await?;
     let (stream, direction) = (stream.into(), parse_direction(direction)?);
     let form = EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
-    backend.parse_effect(&session, slug, form).await
+    backend.analyses.parse_effect(&session, slug, form).await
 }

@@ -25,13 +25,13 @@ pub async fn create_alert_token(
     #[server(default)] first_pass: bool,
 ) -> Result<ReceiverSetup, ApiError> {
     let (backend, session) = request_context().await?;
-    let issued = backend.administration().create_alert_token(&session, &name, first_pass).await?;
+    let issued = backend.members.create_alert_token(&session, &name, first_pass).await?;
     Ok(ReceiverSetup { steps: draw_steps(&issued), token_id: issued.info.id })
 }
 
 #[server(prefix = "/rpc", endpoint = "alert-tokens", input = GetUrl, output = Text)]
 pub async fn list_alert_tokens() -> Result<Vec<ListedAlertToken>, ApiError> {
     let (backend, session) = request_context().await?;
-    let tokens = backend.administration().list_alert_tokens(&session).await?;
+    let tokens = backend.members.list_alert_tokens(&session).await?;
     Ok(tokens.into_iter().map(describe_token).collect())
 }

@@ -35,7 +35,7 @@ use {ledger::id::TimelineEntryId, std::collections::BTreeMap};
 #[server(prefix = "/rpc", endpoint = "past-alerts", input = GetUrl, output = Text)]
 pub async fn load_past_alerts(#[server(default)] filter: String) -> Result<AlertList, ApiError> {
     let (backend, session) = request_context().await?;
-    let list = backend.alerts().list_past_alerts(&session, &filter).await?;
+    let list = backend.alerts.list_past_alerts(&session, &filter).await?;
     Ok(crate::markup::past_alerts::draw_alert_list(&list))
 }
 
@@ -43,7 +43,7 @@ pub async fn load_past_alerts(#[server(default)] filter: String) -> Result<Alert
 #[server(prefix = "/rpc", endpoint = "open-past-alert")]
 pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
     let (backend, session) = request_context().await?;
-    let site = backend.load_site_frame(&session).await?;
+    let site = backend.incidents.load_site_frame(&session).await?;
     let live = site.sources.into_iter().filter(|source| !source.recording);
     let streams = live.map(|source| NewStream {
         name: stream_name(&source.name),
@@ -51,7 +51,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
         owner: Some(site.me.actor.id.clone()),
     });
     let streams: Vec<_> = streams.collect();
-    let slug = backend.alerts().open_past_alert(&session, &alert, streams).await?;
+    let slug = backend.alerts.open_past_alert(&session, &alert, streams).await?;
     leptos_axum::redirect(&format!("/i/{slug}"));
     Ok(slug)
 }
@@ -60,8 +60,8 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
 #[server(prefix = "/rpc", endpoint = "scan-again")]
 pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.alerts().scan_again(&session, &slug).await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    backend.alerts.scan_again(&session, &slug).await?;
+    let state = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
 }
 
@@ -69,8 +69,8 @@ pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
 #[server(prefix = "/rpc", endpoint = "scan-origin")]
 pub async fn scan_origin(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.alerts().scan_origin(&session, &slug).await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    backend.alerts.scan_origin(&session, &slug).await?;
+    let state = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
 }
 
@@ -86,13 +86,13 @@ pub async fn set_level(
     let (backend, session) = request_context().await?;
     // The engine records a level without a command, so it has no base to check.
     if let Some(base) = read_base()? {
-        let state = backend.load_snapshot(&session, &slug, None).await?.state;
+        let state = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
         if state.alerts.level.as_ref().is_some_and(|saved| saved.stamp.seq > base) {
             return Err(ApiError::outdated_save("somebody has set a level since you began"));
         }
     }
     let choice = ledger::rules::episodes::LevelChoice::new(evidence, &name, side, &level);
-    backend.alerts().set_level(&session, &slug, choice).await
+    backend.alerts.set_level(&session, &slug, choice).await
 }
 
 /// Each choice is the ID of a rule, a space, and the word `rule` or the time of an episode.
@@ -207,7 +207,7 @@ pub async fn start_incident(
     let free =
         usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
     let streams = from_sources.chain(free).collect();
-    let onset = parse_event_time("onset", &onset, &time_context(backend.now()))?;
+    let onset = parse_event_time("onset", &onset, &time_context(backend.incidents.now()))?;
     let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title,
         severity,
@@ -218,7 +218,7 @@ pub async fn start_incident(
         solo: solo.is_some(),
         private,
     }));
-    let slug = backend.create_incident(&session, command_id.clone(), command).await?;
+    let slug = backend.writes.create_incident(&session, command_id.clone(), command).await?;
     leptos_axum::redirect(&format!("/i/{slug}"));
     // The accounts are checked above and the creator is skipped, so this is not refused.
     let others = members.into_iter().filter(|member| *member != me.actor.id);
@@ -232,7 +232,7 @@ pub async fn start_incident(
             .await?;
     }
     if !alert.is_empty() {
-        backend.alerts().start_from_alert(&session, &slug, alert, true).await?;
+        backend.alerts.start_from_alert(&session, &slug, alert, true).await?;
     }
     Ok(slug)
 }
@@ -244,8 +244,8 @@ pub async fn load_alert(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Option<AlertView>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let report = backend.alerts().report_alert(&session, &slug, &snapshot.state).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let report = backend.alerts.report_alert(&session, &slug, &snapshot.state).await?;
     Ok(report.map(|report| report.view))
 }
 
@@ -255,14 +255,14 @@ pub async fn load_alert_screen(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Option<AlertScreen>, ApiError> {
     let (backend, session) = request_context().await?;
-    let alerts = backend.alerts();
+    let alerts = backend.alerts.as_ref();
     if at.is_none()
         && let Some(drawing) = alerts.share_alert_drawing(&session, &slug, draw_shared).await?
     {
         let Some(screen) = drawing.downcast_ref::<AlertScreen>().cloned() else { return Ok(None) };
         return Ok(Some(adapt_to_viewer(backend.as_ref(), &session, &slug, None, screen).await));
     }
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
         return Ok(crate::markup::overview::history::draw_without_alert(&slug, &snapshot.state));
     };
@@ -274,14 +274,14 @@ pub async fn load_alert_screen(
 /// Adds what depends on the viewer's access, and so cannot be part of a shared drawing.
 #[cfg(feature = "ssr")]
 pub(super) async fn adapt_to_viewer(
-    backend: &dyn api::services::Services,
+    backend: &api::services::Services,
     session: &api::caller::Session,
     slug: &Slug,
     earlier: Option<&ledger::model::state::State>,
     mut screen: AlertScreen,
 ) -> AlertScreen {
     if earlier.is_none() {
-        match backend.alerts().list_shareable_sources(session, slug).await {
+        match backend.alerts.list_shareable_sources(session, slug).await {
             Ok(sources) if sources.is_empty() => {}
             Ok(sources) => screen.scan = format!("Scan {} for all readers", sources.join(", ")),
             // The usual label would not say what the button shares.
@@ -308,7 +308,7 @@ fn draw_shared(
 
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_alert_screen(
-    alerts: &dyn api::alerts::Alerts,
+    alerts: &dyn api::services::AlertService,
     session: &api::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
@@ -330,7 +330,7 @@ pub(super) async fn draw_alert_screen(
 /// A page that shows an earlier time gets no live reading.
 #[cfg(feature = "ssr")]
 pub(super) async fn read_present(
-    alerts: &dyn api::alerts::Alerts,
+    alerts: &dyn api::services::AlertService,
     session: &api::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,

@@ -20,14 +20,14 @@ pub async fn read_analysis(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<AnalysisPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let (analyses, state) = (backend.analyses(), &snapshot.state);
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let (analyses, state) = (&backend.analyses, &snapshot.state);
     let descriptor = analyses.list_analyses().into_iter().find(|one| one.name == name);
     let descriptor = descriptor.ok_or(ApiError::Missing)?;
     let mut result = analyses.analyze(&session, &slug, state, &name, &params).await?;
     if at.is_none() {
         let moment = api::kafka_readings::ReadingTime::choose(&params);
-        result.followed = backend.follow_page(&session, &slug, &name, moment).await?;
+        result.followed = backend.kafka.follow_page(&session, &slug, &name, moment).await?;
     }
     let ids = result.evidence.iter().map(|id| ledger::id::AnyId::from(*id));
     let chips = ids.filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
@@ -48,7 +48,7 @@ pub async fn run_analysis(
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let request = api::analyses::QueryRequest { stream, from, to, matchers: only, options };
-    let analyses = backend.analyses();
+    let analyses = &backend.analyses;
     let runs = analyses.run_analysis_queries(&session, &slug, &command_id, &name, request).await?;
     let refused = runs.iter().find(|run| matches!(run, RunStarted::NotSent { .. }));
     let shown = refused.or(runs.last()).cloned();
@@ -59,7 +59,7 @@ pub async fn run_analysis(
 #[cfg(feature = "ssr")]
 pub(crate) async fn list_links() -> Result<Vec<(String, String)>, ApiError> {
     let (backend, _) = super::request::request_context().await?;
-    let analyses = backend.analyses().list_analyses();
+    let analyses = backend.analyses.list_analyses();
     let listed = analyses.iter().filter(|analysis| analysis.is_listed);
     Ok(listed.map(|analysis| (analysis.title.clone(), analysis.path())).collect())
 }

@@ -38,10 +38,10 @@ pub async fn read_arrival(
     #[server(default)] at: Option<Micros>,
 ) -> Result<ArrivalData, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let arrival = build_arrival(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id)
         .ok_or(ApiError::Missing)?;
-    let report = backend.alerts().report_alert(&session, &slug, &snapshot.state).await?;
+    let report = backend.alerts.report_alert(&session, &slug, &snapshot.state).await?;
     let first = report.and_then(|report| report.leads);
     let leads = first.map(|first| list_leads(&slug, &first)).unwrap_or_default();
     Ok(ArrivalData { arrival, leads })

@@ -51,7 +51,7 @@ pub async fn read_calculation(
     #[server(default)] edit: String,
 ) -> Result<Page<CalculationData>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, None).await?;
     let state = &snapshot.state;
     let edited = parse_id::<EvidenceId>(&edit)?.and_then(|id| state.evidence.get(&id));
     let edited = edited.filter(|record| record.is_calculation());
@@ -66,9 +66,9 @@ pub async fn read_calculation(
         .values()
         .rev()
         .filter(|record| inputs.contains(&record.id) || has_table(state, record));
-    let catalog = backend.describe_tables(&session, &slug, &inputs).await;
+    let catalog = backend.calculations.describe_tables(&session, &slug, &inputs).await;
     // Describing waits for queries that are still running.
-    let now = backend.load_snapshot(&session, &slug, None).await?.state;
+    let now = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
     let can_fetch = |record: &&Arc<Evidence>| {
         let actor = &snapshot.frame.me.actor;
         record.is_page()
@@ -141,14 +141,17 @@ pub async fn fetch_all_lines(
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let chosen = [parse_id(&first)?.or(Some(evidence)), parse_id(&second)?];
-    let fetched = match backend.fetch_all_lines(&session, &slug, &command_id, evidence).await? {
-        Some(RunStarted::InLine { evidence, .. }) => evidence,
-        Some(RunStarted::NotSent { reason, .. }) => {
-            let what = "could not fetch all lines";
-            return Err(Refusal::new(RefusalKind::Invalid, what, reason.what, reason.todo).into());
-        }
-        None => evidence,
-    };
+    let fetched =
+        match backend.calculations.fetch_all_lines(&session, &slug, &command_id, evidence).await? {
+            Some(RunStarted::InLine { evidence, .. }) => evidence,
+            Some(RunStarted::NotSent { reason, .. }) => {
+                let what = "could not fetch all lines";
+                return Err(
+                    Refusal::new(RefusalKind::Invalid, what, reason.what, reason.todo).into()
+                );
+            }
+            None => evidence,
+        };
     let [first, second] = chosen.map(|id| {
         id.map(|id| if id == evidence { fetched } else { id }.to_string()).unwrap_or_default()
     });
@@ -163,7 +166,7 @@ async fn calculate(
     new: NewCalculation,
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    let id = backend.calculate(&session, slug, command_id, new).await?;
+    let id = backend.calculations.calculate(&session, slug, command_id, new).await?;
     redirect_locally(&format!("/i/{slug}/{id}"));
     Ok(())
 }

@@ -125,19 +125,15 @@ pub async fn read_changes(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<ChangesPage>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let params = Params::default();
-    let result =
-        backend.analyses().analyze(&session, &slug, &snapshot.state, NAME, &params).await?;
+    let result = backend.analyses.analyze(&session, &slug, &snapshot.state, NAME, &params).await?;
     let unreadable = |detail| ApiError::Unreached { detail };
     let view = super::codec::from_json(&result.details).map_err(unreadable)?;
     let services = super::codec::from_json(&result.details).map_err(unreadable)?;
     // The leads must stay readable when the alert's chart is not.
-    let alert = backend
-        .alerts()
-        .load_alert_chart(&session, &slug, &snapshot.state)
-        .await
-        .unwrap_or_default();
+    let alert =
+        backend.alerts.load_alert_chart(&session, &slug, &snapshot.state).await.unwrap_or_default();
     let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
     let earlier = at.map(|_| &*snapshot.state);
     let scope = super::scope::draw_scope_lines(backend.as_ref(), &session, &slug, earlier);
@@ -291,7 +287,7 @@ async fn run_scans(
         let matchers = if stream.has_metrics { form.matchers.clone() } else { String::new() };
         let request = QueryRequest { stream: stream.key, matchers, ..form.clone() };
         let id = derive_id(command_id, index);
-        let runs = backend.analyses().run_analysis_queries(&session, slug, &id, NAME, request);
+        let runs = backend.analyses.run_analysis_queries(&session, slug, &id, NAME, request);
         for run in runs.await? {
             if let RunStarted::NotSent { reason, .. } = run {
                 let what = format!("could not scan {}", stream.name);

@@ -40,15 +40,15 @@ pub async fn chart_cards(
     #[server(default)] at: Option<Micros>,
 ) -> Result<ChartCards, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    backend.draw_chart_cards(&session, &slug, &snapshot.state).await
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    backend.reports.draw_chart_cards(&session, &slug, &snapshot.state).await
 }
 
 /// Finds a stream in which the user can query Kafka leadership.
 #[server(prefix = "/rpc", endpoint = "kafka-stream", input = GetUrl, output = Text)]
 pub async fn find_kafka_stream(slug: Slug) -> Result<Option<StreamKey>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.find_kafka_stream(&session, &slug).await
+    backend.kafka.find_kafka_stream(&session, &slug).await
 }
 
 /// Sets the unit of a result's chart. An empty `unit` restores the inferred one.

@@ -17,5 +17,5 @@ pub async fn query_consumer_groups(
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let query = api::consumer_groups::ConsumerGroupsQuery { stream, from, to, only };
-    backend.query_consumer_groups(&session, &slug, command_id, query).await
+    backend.kafka.query_consumer_groups(&session, &slug, command_id, query).await
 }

@@ -19,24 +19,24 @@ pub async fn create_credential(
 ) -> Result<IssuedCredential, ApiError> {
     let (backend, session) = request_context().await?;
     let new = NewCredential { name: non_blank(name), hours, ..NewCredential::default() };
-    backend.credentials().create_credential(&session, new).await
+    backend.members.create_credential(&session, new).await
 }
 
 #[server(prefix = "/rpc", endpoint = "agent-credentials", input = GetUrl, output = Text)]
 pub async fn list_credentials() -> Result<Vec<CredentialInfo>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.credentials().list_credentials(&session).await
+    backend.members.list_credentials(&session).await
 }
 
 #[server(prefix = "/rpc", endpoint = "revoke-agent-credential")]
 pub async fn revoke_credential(id: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.credentials().revoke_credential(&session, &id).await
+    backend.members.revoke_credential(&session, &id).await
 }
 
 /// The members of an incident that joined with a credential.
 #[server(prefix = "/rpc", endpoint = "member-agents", input = GetUrl, output = Text)]
 pub async fn list_member_agents(slug: Slug) -> Result<Vec<MemberAgent>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.credentials().list_member_agents(&session, &slug).await
+    backend.members.list_member_agents(&session, &slug).await
 }

@@ -81,9 +81,9 @@ impl DetectedChanges {
 #[server(prefix = "/rpc", endpoint = "detected-changes", input = GetUrl, output = Text)]
 pub async fn list_detected_changes(slug: Slug) -> Result<DetectedChanges, ApiError> {
     let (backend, session) = request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let state = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
     let params = Params::default();
-    let result = backend.analyses().analyze(&session, &slug, &state, NAME, &params).await?;
+    let result = backend.analyses.analyze(&session, &slug, &state, NAME, &params).await?;
     let unreadable = |detail| ApiError::Unreached { detail };
     let view: ChangesView = from_json(&result.details).map_err(unreadable)?;
     let rows: ServicesView = from_json(&result.details).map_err(unreadable)?;

@@ -42,7 +42,7 @@ pub async fn explore(
     };
     let request = ExploreRequest { scope, task: parse("the task", &task)? };
     let question = super::request::parse_id(&question)?;
-    backend.explorer().explore(&session, &slug, &command_id, request, question, scoped).await
+    backend.queries.explore(&session, &slug, &command_id, request, question, scoped).await
 }
 
 /// Reads a result as of `at`. For a file or a tool's reply, `query` and `task` say what to compute.
@@ -55,8 +55,8 @@ pub async fn read_exploration(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Exploration, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, at).await?.state;
-    let explorer = backend.explorer();
+    let state = backend.incidents.load_snapshot(&session, &slug, at).await?.state;
+    let explorer = &backend.queries;
     if state.find_run(evidence).is_some_and(|run| !run.query.ask.is_tool_call()) {
         return explorer.read_exploration(&session, &slug, &state, evidence).await;
     }
@@ -75,7 +75,7 @@ pub struct ScopeOffer {
 #[server(name = ReadScopeOffer, prefix = "/rpc", endpoint = "explorer-scope", input = GetUrl, output = Text)]
 pub async fn read_scope_offer(slug: Slug, stream: StreamKey) -> Result<ScopeOffer, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let state = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
     let own = state.primary_evidence().rev().filter(|record| record.stream == stream);
     let mut queries = own.filter_map(|record| record.run()).map(|run| &run.query);
     let unscoped_windows = queries.find_map(list_unscoped_windows).unwrap_or_default();

@@ -177,7 +177,7 @@ fn has_series(state: &State, subject: AnyId) -> bool {
 async fn prove(slug: &Slug, state: &State, figure: &Figure) -> Result<Proof, ApiError> {
     let (backend, session) = request_context().await?;
     let request = request_figure(state, figure);
-    backend.preview_figure(&session, slug, state, request).await?.ok_or(ApiError::Missing)
+    backend.reports.preview_figure(&session, slug, state, request).await?.ok_or(ApiError::Missing)
 }
 
 #[cfg(feature = "ssr")]

@@ -20,8 +20,8 @@ pub async fn read_file_report(
     #[server(default)] at: Option<Micros>,
 ) -> Result<FileReport, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    backend.files().describe_file(&session, &slug, &snapshot.state, evidence).await
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    backend.files.describe_file(&session, &slug, &snapshot.state, evidence).await
 }
 
 #[server(prefix = "/rpc", endpoint = "file-links", input = GetUrl, output = Text)]
@@ -31,8 +31,8 @@ pub async fn read_file_links(
     #[server(default)] at: Option<Micros>,
 ) -> Result<FileLinks, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    backend.files().list_links(&session, &slug, &snapshot.state, evidence).await
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    backend.analyses.list_file_links(&session, &slug, &snapshot.state, evidence).await
 }
 
 #[server(prefix = "/rpc", endpoint = "file-text", input = GetUrl, output = Text)]
@@ -43,8 +43,8 @@ pub async fn read_file_text(
     #[server(default)] at: Option<Micros>,
 ) -> Result<TextPage, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    backend.files().read_text(&session, &slug, &snapshot.state, evidence, &filter).await
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    backend.files.read_text(&session, &slug, &snapshot.state, evidence, &filter).await
 }
 
 /// Compares `dump`, or else the latest upload, with the dumps that were taken with it.
@@ -55,8 +55,8 @@ pub async fn read_thread_dumps(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Option<DumpComparison>>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view = backend.files().compare_dumps(&session, &slug, &snapshot.state, &dump).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let view = backend.files.compare_dumps(&session, &slug, &snapshot.state, &dump).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -73,5 +73,5 @@ pub async fn correct_file(
     let (backend, session) = request_context().await?;
     let settings = api::files::FileSettings { kind, taken_at, zone };
     let base = super::request::read_base()?;
-    backend.files().correct_file(&session, &slug, command_id, evidence, settings, base).await
+    backend.files.correct_file(&session, &slug, command_id, evidence, settings, base).await
 }

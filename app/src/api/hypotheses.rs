@@ -186,8 +186,8 @@ pub async fn read_reviewed_board(
     use ledger::view::{hypothesis_board::hypothesis_board, matrix::matrix};
 
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let ratings = backend.load_ratings(&session, &slug).await?.given_by(&snapshot.state);
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let ratings = backend.incidents.load_ratings(&session, &slug).await?.given_by(&snapshot.state);
     let (state, me) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let board = hypothesis_board(state, &snapshot.names, me);
     let view = (board, matrix(state, &ratings, me), review_hypotheses(state));

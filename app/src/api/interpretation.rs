@@ -17,9 +17,9 @@ pub async fn read_interpretation(
     evidence: EvidenceId,
 ) -> Result<Option<Interpretation>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, None).await?;
     let params = Params([("review".to_owned(), evidence.to_string())].into());
-    let analyses = backend.analyses();
+    let analyses = &backend.analyses;
     let result = match analyses.analyze(&session, &slug, &snapshot.state, NAME, &params).await {
         Err(ApiError::Missing) => return Ok(None),
         result => result?,

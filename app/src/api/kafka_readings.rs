@@ -22,7 +22,7 @@ pub async fn load_leaders_card(
     #[server(default)] at: Option<Micros>,
 ) -> Result<LeadersCard, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     Ok(draw_leaders_card(backend.as_ref(), &session, &slug, &snapshot.state, at).await)
 }
 
@@ -34,7 +34,7 @@ pub async fn load_followed_page(
     #[server(default)] moment: ReadingTime,
 ) -> Result<Option<FollowedPage>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.follow_page(&session, &slug, &analysis, moment).await
+    backend.kafka.follow_page(&session, &slug, &analysis, moment).await
 }
 
 /// Stores the reading of the time `at` as evidence, and redirects to a finding that is drafted from it.
@@ -48,7 +48,7 @@ pub async fn store_reading(
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let shown = ShownReading { analysis, stream, at };
-    let stored = backend.store_reading(&session, &slug, &command_id, shown.clone()).await?;
+    let stored = backend.kafka.store_reading(&session, &slug, &command_id, shown.clone()).await?;
     redirect_locally(&format!("/i/{slug}/{}", link_stored_reading(&shown, &stored)));
     Ok(())
 }

@@ -18,8 +18,8 @@ pub async fn leadership(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<LeadershipPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view = backend.leadership(&session, &slug, &snapshot.state, ask).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let view = backend.kafka.leadership(&session, &slug, &snapshot.state, ask).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -38,6 +38,7 @@ pub async fn take_leadership(
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     backend
+        .kafka
         .take_leadership(
             &session,
             &slug,

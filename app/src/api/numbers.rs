@@ -19,7 +19,7 @@ pub async fn check_numbers(
     claims: Vec<Claim>,
 ) -> Result<Vec<Vec<TracedNumber>>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.numbers().trace_numbers(&session, &slug, &claims).await
+    backend.calculations.trace_numbers(&session, &slug, &claims).await
 }
 
 #[server(prefix = "/rpc", endpoint = "number-points", input = GetUrl, output = Text)]
@@ -28,6 +28,6 @@ pub async fn read_number_points(
     #[server(default)] at: Option<Micros>,
 ) -> Result<NumberPoints, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    backend.numbers().list_number_points(&session, &slug, &snapshot.state).await
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    backend.calculations.list_number_points(&session, &slug, &snapshot.state).await
 }

@@ -61,7 +61,7 @@ pub(crate) async fn load_overview_screen(
     #[server(default)] only_shown: bool,
 ) -> Result<Page<OverviewData>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let (backend, session, slug) = (backend.as_ref(), &session, &slug);
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = ledger::view::overview::build_overview(state, &snapshot.names, viewer, notes);
@@ -73,7 +73,7 @@ pub(crate) async fn load_overview_screen(
             return (leaders, ChartCards { seq: state.seq, ..ChartCards::default() });
         }
         // The status and the note must stay readable when the charts cannot be drawn.
-        (leaders, backend.draw_chart_cards(session, slug, state).await.unwrap_or_default())
+        (leaders, backend.reports.draw_chart_cards(session, slug, state).await.unwrap_or_default())
     };
     // The leadership and the alert may each wait a second for a slow source.
     let ((leaders, charts), alert_screen, related) = futures::future::join3(
@@ -101,13 +101,13 @@ pub(crate) async fn load_overview_screen(
 
 #[cfg(feature = "ssr")]
 async fn load_alert(
-    backend: &dyn api::services::Services,
+    backend: &api::services::Services,
     session: &api::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,
 ) -> Option<AlertScreen> {
-    let alerts = backend.alerts();
+    let alerts = backend.alerts.as_ref();
     if let Ok(Some(report)) = alerts.report_alert(session, slug, state).await {
         let screen =
             super::alerts::draw_alert_screen(alerts, session, slug, state, at, report).await;

@@ -22,14 +22,14 @@ pub async fn read_people(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Roster>, ApiError> {
     let (backend, session) = request_context().await?;
-    let frame = backend.load_snapshot(&session, &slug, at).await?.frame;
-    Ok(Page { frame, view: backend.administration().load_roster(&session, &slug, at).await? })
+    let frame = backend.incidents.load_snapshot(&session, &slug, at).await?.frame;
+    Ok(Page { frame, view: backend.members.load_roster(&session, &slug, at).await? })
 }
 
 #[server(prefix = "/rpc", endpoint = "colleagues", input = GetUrl, output = Text)]
 pub async fn list_colleagues() -> Result<Vec<Colleague>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().list_colleagues(&session).await
+    backend.members.list_colleagues(&session).await
 }
 
 #[server(prefix = "/rpc", endpoint = "set-visibility")]
@@ -50,7 +50,7 @@ pub async fn set_role(
     role: Role,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().set_member(&session, &slug, command_id, member, Some(role)).await
+    backend.members.set_member(&session, &slug, command_id, member, Some(role)).await
 }
 
 /// Creates an agent's token. `role` is `coordinator`, `reader` or `stream:KEY`.
@@ -73,7 +73,7 @@ pub async fn connect_agent(
     };
     let scope = TokenScope::Agent { incident: slug, role };
     let new = NewToken { name, scope, hours, query_budget };
-    backend.administration().create_token(&session, new).await
+    backend.members.create_token(&session, new).await
 }
 
 #[server(prefix = "/rpc", endpoint = "create-personal-token")]
@@ -84,17 +84,17 @@ pub async fn create_personal_token(
 ) -> Result<IssuedToken, ApiError> {
     let (backend, session) = request_context().await?;
     let new = NewToken { name, scope: TokenScope::Personal, hours, query_budget };
-    backend.administration().create_token(&session, new).await
+    backend.members.create_token(&session, new).await
 }
 
 #[server(prefix = "/rpc", endpoint = "personal-tokens", input = GetUrl, output = Text)]
 pub async fn list_personal_tokens() -> Result<Vec<TokenInfo>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().list_personal_tokens(&session).await
+    backend.members.list_personal_tokens(&session).await
 }
 
 #[server(prefix = "/rpc", endpoint = "revoke-token")]
 pub async fn revoke_token(id: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().revoke_token(&session, &id).await
+    backend.members.revoke_token(&session, &id).await
 }

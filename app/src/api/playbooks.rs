@@ -23,8 +23,9 @@ pub async fn read_playbooks(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PlaybookReport>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let view = backend
+        .analyses
         .load_playbook_report(&session, &slug, &snapshot.state, RunSelection { run, files_only })
         .await?;
     Ok(Page { frame: snapshot.frame, view })
@@ -43,7 +44,7 @@ pub async fn run_checks(
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let request = RunChecksRequest { stream, playbook, from, to, matchers };
-    backend.run_checks(&session, &slug, &command_id, &request).await.map(drop)
+    backend.analyses.run_checks(&session, &slug, &command_id, &request).await.map(drop)
 }
 
 /// Adds a playbook's hypotheses and questions. It needs no command ID, because a playbook is filed
@@ -56,5 +57,8 @@ pub async fn file_playbook(
     #[server(default)] files_only: bool,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.file_playbook(&session, &slug, &playbook, RunSelection { run, files_only }).await
+    backend
+        .analyses
+        .file_playbook(&session, &slug, &playbook, RunSelection { run, files_only })
+        .await
 }

@@ -35,12 +35,13 @@ pub(super) async fn load_preview(
     // Redactions apply to earlier times too.
     let redactions = snapshot.now.redactions.clone();
     let state = State { redactions, ..State::clone(&snapshot.state) };
-    let numbers = backend.numbers().list_number_points(&session, slug, &state).await?;
+    let numbers = backend.calculations.list_number_points(&session, slug, &state).await?;
     let mut pending = PendingPreview::build(&state, &snapshot.names, profile, appendices, numbers)
         .ok_or(ApiError::Missing)?;
-    let proofs = backend.load_report_proofs(&session, slug, &state, pending.report_mut()).await?;
+    let proofs =
+        backend.reports.load_report_proofs(&session, slug, &state, pending.report_mut()).await?;
     let mut preview = pending.render(slug, &snapshot.frame.me.actor.id, &proofs);
-    preview.later_retractions = backend.list_later_retractions(&session, slug).await?;
+    preview.later_retractions = backend.reports.list_later_retractions(&session, slug).await?;
     Ok(preview)
 }
 
@@ -59,7 +60,9 @@ pub async fn publish_version(
         Command::Report(ReportCommand::ChooseAppendices(appendices)),
         Command::Report(ReportCommand::Publish { profile, why }),
     ];
-    execute(slug, command_id, commands).await
+    let batch = api::batch::Batch::from(commands).based_on(super::request::read_base()?);
+    let (backend, session) = super::request::request_context().await?;
+    backend.reports.publish_version(&session, &slug, command_id, batch).await
 }
 
 /// The configured URL of an issue tracker's form. Provided as context.

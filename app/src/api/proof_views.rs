@@ -50,7 +50,7 @@ pub async fn preview_finding_proof(
     };
     claim.view = Some(Box::new(parse_seen_view(seen, &evidence)?));
     let (backend, session) = request_context().await?;
-    let proof = backend.preview_proof(&session, &slug, &state, claim).await?;
+    let proof = backend.reports.preview_proof(&session, &slug, &state, claim).await?;
     Ok(proof.map(|proof| proof.to_preview_html(&format!("/i/{slug}"))).unwrap_or_default())
 }
 

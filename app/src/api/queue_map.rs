@@ -31,5 +31,5 @@ pub async fn take_queue_map(
         only,
         requests,
     };
-    backend.take_queue_map(&session, &slug, command_id, form).await
+    backend.kafka.take_queue_map(&session, &slug, command_id, form).await
 }

@@ -27,7 +27,10 @@ pub async fn incident_listing(
 ) -> Result<IncidentListing, ApiError> {
     const PAGE_SIZE: usize = 20;
     let (backend, session) = super::request::request_context().await?;
-    backend.load_incident_listing(&session, only_open, PageRequest::new(page, PAGE_SIZE)).await
+    backend
+        .incidents
+        .load_incident_listing(&session, only_open, PageRequest::new(page, PAGE_SIZE))
+        .await
 }
 
 /// Loads the user, sources and clock for pages that list no incidents.
@@ -35,7 +38,7 @@ pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
     #[cfg(feature = "ssr")]
     {
         let (backend, session) = super::request::request_context().await?;
-        backend.load_site_frame(&session).await
+        backend.incidents.load_site_frame(&session).await
     }
     #[cfg(not(feature = "ssr"))]
     Ok(incident_listing(true, 1).await?.page.list)
@@ -45,14 +48,14 @@ pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
 #[server(name = ReadSince, prefix = "/rpc", endpoint = "since", input = GetUrl, output = Text)]
 pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, None).await?;
     let published = snapshot
         .state
         .published
         .iter()
         .find(|one| one.version == version)
         .ok_or(ApiError::Missing)?;
-    let mut then = backend.load_state_after(&session, &slug, published.upto).await?;
+    let mut then = backend.incidents.load_state_after(&session, &slug, published.upto).await?;
     restore_customer_text(&mut then);
     // Both sides get the version's appendices, so that only changes to the incident show.
     let appendices = list_appendices(&then);
@@ -77,8 +80,8 @@ pub async fn brief(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<BriefPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let numbers = backend.numbers().list_number_points(&session, &slug, &snapshot.state).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let numbers = backend.calculations.list_number_points(&session, &slug, &snapshot.state).await?;
     let view = ledger::post_mortem::pages::brief_page_as_of(
         &numbers.mark(&snapshot.state),
         &snapshot.names,
@@ -93,33 +96,33 @@ pub async fn brief(
 #[server(name = Search, prefix = "/rpc", endpoint = "search", input = GetUrl, output = Text)]
 pub async fn search(#[server(default)] text: String) -> Result<Hits, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.search_incidents(&session, &text).await
+    backend.incidents.search_incidents(&session, &text).await
 }
 
 /// Returns ratings only for the cells that the caller has rated.
 #[server(name = ReadRatings, prefix = "/rpc", endpoint = "ratings", input = GetUrl, output = Text)]
 pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.load_ratings(&session, &slug).await
+    backend.incidents.load_ratings(&session, &slug).await
 }
 
 /// The parsed content of a piece of evidence.
 #[server(name = ReadResult, prefix = "/rpc", endpoint = "result", input = GetUrl, output = Text)]
 pub async fn result(slug: Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.load_result(&session, &slug, evidence).await
+    backend.queries.load_result(&session, &slug, evidence).await
 }
 
 /// Lists the demo users; empty outside the demo.
 #[server(prefix = "/rpc", endpoint = "demo-people", input = GetUrl, output = Text)]
 pub async fn demo_people() -> Result<Vec<DemoPerson>, ApiError> {
     let (backend, _) = super::request::request_context().await?;
-    Ok(backend.list_demo_users().await)
+    Ok(backend.accounts.list_demo_users().await)
 }
 
 /// Parses pasted text without side effects. Uses POST because the text can be long.
 #[server(prefix = "/rpc", endpoint = "read-paste", output = Text)]
 pub async fn read_paste(slug: Option<Slug>, text: String) -> Result<ParsedPaste, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.parse_paste(&session, slug.as_ref(), &text).await
+    backend.queries.parse_paste(&session, slug.as_ref(), &text).await
 }

@@ -20,7 +20,7 @@ pub async fn preview_redaction(
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
     let form = RedactForm { text, evidence: parse_id(&evidence)?, why: String::new() };
-    backend.preview_redaction(&session, &slug, form).await
+    backend.redactions.preview_redaction(&session, &slug, form).await
 }
 
 /// Redacts `text` from all events and results, and the content of `evidence` if given. The dialog must
@@ -36,5 +36,5 @@ pub async fn confirm_redaction(
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
     let form = RedactForm { text, evidence: parse_id(&evidence)?, why };
-    backend.apply_redaction(&session, &slug, command_id, form, listed).await
+    backend.redactions.apply_redaction(&session, &slug, command_id, form, listed).await
 }

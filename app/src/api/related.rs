@@ -30,14 +30,14 @@ pub async fn load_title(slug: Slug) -> Result<String, ApiError> {
 #[server(prefix = "/rpc", endpoint = "merge-incident")]
 pub async fn merge_incident(slug: Slug, other: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.related().merge_incident(&session, &slug, &other).await?;
+    backend.alerts.merge_incident(&session, &slug, &other).await?;
     confirm(&slug, "The incident was merged.").await
 }
 
 #[server(prefix = "/rpc", endpoint = "move-alert")]
 pub async fn move_alert(slug: Slug, entry: TimelineEntryId) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.related().move_alert_out(&session, &slug, entry).await?;
+    backend.alerts.move_alert_out(&session, &slug, entry).await?;
     confirm(&slug, "The alert has its own incident, which the overview lists under Related.").await
 }
 
@@ -49,16 +49,16 @@ async fn confirm(slug: &Slug, text: &str) -> Result<CommandResult, ApiError> {
 
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_related(
-    backend: &dyn api::services::Services,
+    backend: &api::services::Services,
     session: &api::caller::Session,
     slug: &Slug,
     at: Option<Micros>,
 ) -> Result<RelatedScreen, ApiError> {
     if at.is_some() {
         // Other incidents are known only as they are now, so this only checks the caller's access.
-        backend.load_snapshot(session, slug, None).await?;
+        backend.incidents.load_snapshot(session, slug, None).await?;
         return Ok(RelatedScreen::default());
     }
-    let relatives = backend.related().list_related(session, slug, true).await?;
+    let relatives = backend.alerts.list_related(session, slug, true).await?;
     Ok(crate::markup::overview::related_list::draw(&relatives))
 }

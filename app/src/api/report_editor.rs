@@ -58,12 +58,14 @@ async fn load_draft(
     let (backend, session) = request_context().await?;
     let IncidentSnapshot { frame, state, names, .. } = snapshot;
     let slug = &frame.slug;
-    let numbers = backend.numbers().list_number_points(&session, slug, state).await?;
+    let numbers = backend.calculations.list_number_points(&session, slug, state).await?;
     let mut pending = PendingDraft::build(state, names, &frame.me.actor.id, profile, numbers)
         .ok_or(ApiError::Missing)?;
-    let proofs = backend.load_report_proofs(&session, slug, state, pending.report_mut()).await?;
+    let proofs =
+        backend.reports.load_report_proofs(&session, slug, state, pending.report_mut()).await?;
     let mut draft = pending.render(slug, &proofs, &template, &InlineControls);
-    draft.preview.later_retractions = backend.list_later_retractions(&session, slug).await?;
+    draft.preview.later_retractions =
+        backend.reports.list_later_retractions(&session, slug).await?;
     Ok(draft)
 }
 

@@ -27,7 +27,7 @@ const SESSION_COOKIE: &str = "inquest";
 const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Returns the backend and the caller's session.
-pub(crate) async fn request_context() -> Result<(Arc<dyn Services>, Session), ApiError> {
+pub(crate) async fn request_context() -> Result<(Arc<Services>, Session), ApiError> {
     let backend = use_backend()?;
     let session = use_context::<Parts>()
         .and_then(|parts| parts.extensions.get::<Session>().cloned())
@@ -35,7 +35,7 @@ pub(crate) async fn request_context() -> Result<(Arc<dyn Services>, Session), Ap
     Ok((backend, session))
 }
 
-fn use_backend() -> Result<Arc<dyn Services>, ApiError> {
+fn use_backend() -> Result<Arc<Services>, ApiError> {
     use_context().ok_or_else(missing_context)
 }
 
@@ -44,7 +44,7 @@ fn missing_context() -> ApiError {
 }
 
 pub(crate) fn now() -> Result<Micros, ApiError> {
-    Ok(use_backend()?.now())
+    Ok(use_backend()?.incidents.now())
 }
 
 /// Saves a command or a whole batch. A form does this once, so that a refusal saves nothing.
@@ -56,7 +56,7 @@ pub(crate) async fn execute(
     let (backend, session) = request_context().await?;
     let batch: Batch = batch.into();
     let base = batch.base().or(read_base()?);
-    backend.execute_batch(&session, &slug, command_id, batch.based_on(base)).await
+    backend.writes.execute_batch(&session, &slug, command_id, batch.based_on(base)).await
 }
 
 /// The last event that the form showed. It is in the URL, so that every server function accepts it.
@@ -80,7 +80,7 @@ const UNCORRECTED_SKEW_SECS: i64 = 5;
 pub(super) fn time_context(now: Micros) -> TimeContext {
     let find_zone = || {
         let name = use_context::<Parts>()?.extensions.get::<Session>()?.zone.clone()?;
-        use_backend().ok()?.find_zone(&name, now)
+        use_backend().ok()?.incidents.find_zone(&name, now)
     };
     TimeContext::new(now).with_zone(find_zone())
 }
@@ -317,11 +317,11 @@ pub(super) fn parse_pasted_entries(
     );
     let backend = use_backend()?;
     let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0))
-        .unwrap_or_else(|_| backend.now());
-    let clock = read_zone(zone, |name| backend.find_zone(name, around))
+        .unwrap_or_else(|_| backend.incidents.now());
+    let clock = read_zone(zone, |name| backend.incidents.find_zone(name, around))
         .ok_or_else(|| invalid("read the zone of the lines", &why))?;
     let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
-    let read = parse_paste(text, first, &clock, backend.now()).map_err(|bad| {
+    let read = parse_paste(text, first, &clock, backend.incidents.now()).map_err(|bad| {
         let lines: Vec<String> =
             bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
         let more =
@@ -366,7 +366,7 @@ pub(super) fn session_cookie() -> Option<String> {
 pub(super) async fn start_session(value: &str) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
     if let Some(parts) = use_context::<Parts>() {
-        backend.administration().label_session(value, find_user_agent(&parts.headers)).await;
+        backend.accounts.label_session(value, find_user_agent(&parts.headers)).await;
     }
     write_cookie(&format!("{SESSION_COOKIE}={value}"))
 }
@@ -386,7 +386,7 @@ pub(super) fn clear_cookies() -> Result<(), ApiError> {
 fn write_cookie(text: &str) -> Result<(), ApiError> {
     let response = use_context::<leptos_axum::ResponseOptions>().ok_or_else(missing_context)?;
     let backend = use_backend()?;
-    let secure = if backend.uses_https() { "; Secure" } else { "" };
+    let secure = if backend.accounts.uses_https() { "; Secure" } else { "" };
     let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}"))
         .map_err(|_| missing_context())?;
     response.append_header(SET_COOKIE, value);

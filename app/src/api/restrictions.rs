@@ -17,7 +17,7 @@ pub async fn read_restriction(
     stream: StreamKey,
 ) -> Result<SourceRestriction, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().load_restriction(&session, &slug, &stream).await
+    backend.queries.load_restriction(&session, &slug, &stream).await
 }
 
 #[server(prefix = "/rpc", endpoint = "set-source-mode")]
@@ -41,5 +41,5 @@ pub async fn set_source_mode(
 #[server(prefix = "/rpc", endpoint = "lift-restrictions")]
 pub async fn lift_restrictions(source: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration().lift_restrictions(&session, &source).await
+    backend.queries.lift_restrictions(&session, &source).await
 }

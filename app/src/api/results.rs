@@ -25,7 +25,7 @@ pub async fn diagnose_empty(
     evidence: EvidenceId,
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.diagnose_empty(&session, &slug, &command_id, evidence).await
+    backend.queries.diagnose_empty(&session, &slug, &command_id, evidence).await
 }
 
 /// `period` is `previous`, `day`, `week` or `custom`, which starts at `from`.
@@ -48,7 +48,7 @@ pub async fn run_baseline(
         "custom" => BaselineWindow::StartingAt(from),
         _ => return refuse("the period is unknown", "Choose previous, day, week or custom."),
     };
-    match backend.run_baseline(&session, &slug, &command_id, evidence, &window).await? {
+    match backend.queries.run_baseline(&session, &slug, &command_id, evidence, &window).await? {
         RunStarted::InLine { .. } => Ok(()),
         RunStarted::NotSent { reason, .. } => refuse(&reason.what, &reason.todo),
     }
@@ -61,7 +61,7 @@ pub async fn read_comparison(
     baseline: EvidenceId,
 ) -> Result<ComparisonView, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.read_comparison(&session, &slug, evidence, baseline).await
+    backend.queries.read_comparison(&session, &slug, evidence, baseline).await
 }
 
 #[server(prefix = "/rpc", endpoint = "histogram", input = GetUrl, output = Text)]
@@ -70,7 +70,7 @@ pub async fn read_histogram(
     evidence: EvidenceId,
 ) -> Result<Option<HistogramView>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.read_histogram(&session, &slug, evidence).await
+    backend.queries.read_histogram(&session, &slug, evidence).await
 }
 
 #[server(prefix = "/rpc", endpoint = "metrics", input = GetUrl, output = Text)]
@@ -80,5 +80,5 @@ pub async fn browse_metrics(
     #[server(default)] search: MetricSearch,
 ) -> Result<MetricListing, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.browse_metrics(&session, &slug, &stream, search).await
+    backend.queries.browse_metrics(&session, &slug, &stream, search).await
 }

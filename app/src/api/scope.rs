@@ -35,7 +35,7 @@ pub async fn load_scope_lines(
 #[server(prefix = "/rpc", endpoint = "scope-form", input = GetUrl, output = Text)]
 pub async fn load_scope_form(slug: Slug) -> Result<ScopeForm, ApiError> {
     let (backend, session) = request_context().await?;
-    Ok(fill_form(backend.scopes().list_scope_choices(&session, &slug).await?))
+    Ok(fill_form(backend.alerts.list_scope_choices(&session, &slug).await?))
 }
 
 /// Changes the scope, and scans it. `how` is `everything`, `cancel` to undo that, or else empty.
@@ -77,9 +77,7 @@ pub async fn change_scope(
     };
     let (backend, session) = request_context().await?;
     let mut hint = None;
-    if let NextScan::Caller(windows) =
-        backend.scopes().change_scope(&session, &slug, change).await?
-    {
+    if let NextScan::Caller(windows) = backend.alerts.change_scope(&session, &slug, change).await? {
         let failure = super::changes::scan_scope(&slug, windows).await.err();
         hint = failure.map(|error| format!("The scope was saved, but Inquest {error}."));
     }
@@ -89,7 +87,7 @@ pub async fn change_scope(
 #[server(prefix = "/rpc", endpoint = "forget-scope")]
 pub async fn forget_scope(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.scopes().forget_scope(&session, &slug).await?;
+    backend.alerts.forget_scope(&session, &slug).await?;
     confirm(&slug, Some("Later alerts of this rule no longer get that scope.".to_owned())).await
 }
 
@@ -122,7 +120,7 @@ fn parse_difference(values: &[String], others: &[String]) -> Result<Vec<Member>,
 /// The lines depend on the viewer's access, so they are no part of the alert's shared drawing.
 #[cfg(feature = "ssr")]
 pub(super) async fn add_scope_lines(
-    backend: &dyn Services,
+    backend: &Services,
     session: &Session,
     slug: &Slug,
     earlier: Option<&State>,
@@ -135,12 +133,12 @@ pub(super) async fn add_scope_lines(
 /// A page of an earlier time gets the scope of that time, without controls or counts.
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_scope_lines(
-    backend: &dyn Services,
+    backend: &Services,
     session: &Session,
     slug: &Slug,
     earlier: Option<&State>,
 ) -> Result<ScopeLines, ApiError> {
-    let scopes = backend.scopes();
+    let scopes = &backend.alerts;
     let Some(report) = scopes.report_scope(session, slug, earlier).await? else {
         return Ok(ScopeLines::default());
     };

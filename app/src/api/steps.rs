@@ -30,14 +30,14 @@ pub async fn load_steps(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Option<StepsView>, ApiError> {
     let (backend, session) = request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, at).await?.state;
+    let state = backend.incidents.load_snapshot(&session, &slug, at).await?.state;
     let id = if id.is_empty() { main_hypothesis(&state).map(String::from) } else { Some(id) };
     let Some(id) = id else { return Ok(None) };
     let id: HypothesisId = id.parse().map_err(|_| ApiError::Missing)?;
     if state.steps(id).is_empty() {
         return steps_view(&state, id).ok_or(ApiError::Missing).map(Some);
     }
-    backend.draw_steps(&session, &slug, &state, id, ProofSize::Full).await.map(Some)
+    backend.reports.draw_steps(&session, &slug, &state, id, ProofSize::Full).await.map(Some)
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -173,8 +173,9 @@ pub async fn read_workspace(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<(StreamData, Vec<Query>)>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let examples = pick_examples(backend.list_recorded_queries(&session, &slug, &stream).await?);
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let examples =
+        pick_examples(backend.queries.list_recorded_queries(&session, &slug, &stream).await?);
     let filter = list.as_deref().and_then(parse_filter).unwrap_or_default();
     let selection = StreamSelection { stream, filter, entries, evidence };
     let viewer = &snapshot.frame.me.actor.id;

@@ -52,7 +52,8 @@ pub async fn compare_with_episodes(
         })?;
         request.levels.insert(series, level);
     }
-    let id = backend.compare_with_episodes(&session, &slug, &command_id, request).await?;
+    let id =
+        backend.calculations.compare_with_episodes(&session, &slug, &command_id, request).await?;
     redirect_locally(&format!("/i/{slug}/{id}"));
     Ok(())
 }
@@ -65,9 +66,9 @@ pub async fn draw_tally(
     #[server(default)] editable: bool,
 ) -> Result<String, ApiError> {
     let (backend, session) = request_context().await?;
-    let tally = backend.read_tally(&session, &slug, evidence).await?;
+    let tally = backend.calculations.read_tally(&session, &slug, evidence).await?;
     // The title is not stored with the comparison, because it can be edited or redacted.
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let state = backend.incidents.load_snapshot(&session, &slug, None).await?.state;
     let input = state.evidence.get(&evidence).and_then(|record| record.inputs().pop());
     let input_title = choose_title(&state, input.ok_or(ApiError::Missing)?.into());
     Ok(markup::tally::draw(&tally, &input_title, editable).into_string())

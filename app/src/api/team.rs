@@ -72,7 +72,7 @@ pub async fn invite(
         }
     }
     if person_by_stream.is_empty() {
-        let link = backend.create_join_link(&session, &slug, role, hours).await?;
+        let link = backend.members.create_join_link(&session, &slug, role, hours).await?;
         return Ok(Invitations { links: vec![Invitation { link, streams: Vec::new() }] });
     }
     let known = load_snapshot(&slug, None).await?.frame.streams;
@@ -93,7 +93,7 @@ pub async fn invite(
         }
         let (keys, names): (Vec<StreamKey>, Vec<String>) =
             known.iter().filter(|(key, _)| person_by_stream.get(key) == person).cloned().unzip();
-        let link = backend.create_stream_link(&session, &slug, &keys, hours).await?;
+        let link = backend.members.create_stream_link(&session, &slug, &keys, hours).await?;
         links.push(Invitation { link, streams: names });
     }
     Ok(Invitations { links })
@@ -136,7 +136,7 @@ pub async fn remove_member_with_streams(
     let result = execute_with_owners(slug.clone(), command_id.clone(), &owners, removal).await?;
     // With the same command ID, this writes nothing more and only revokes the member's credentials.
     let (backend, session) = request_context().await?;
-    backend.administration().set_member(&session, &slug, command_id, member, None).await?;
+    backend.members.set_member(&session, &slug, command_id, member, None).await?;
     Ok(result)
 }
 
@@ -181,7 +181,7 @@ async fn execute_with_owners(
             continue;
         }
         if let Some(owner) = &owner {
-            backend.administration().check_stream_owner(&session, &slug, &stream, owner).await?;
+            backend.members.check_stream_owner(&session, &slug, &stream, owner).await?;
         }
         commands.push(Command::Team(TeamCommand::OwnStream { stream, owner }));
     }
@@ -223,16 +223,15 @@ pub async fn list_barred_owners(slug: Slug) -> Result<BarredOwners, ApiError> {
     let (backend, session) = request_context().await?;
     let state = load_snapshot(&slug, None).await?.state;
     let mut barred = BarredOwners::default();
-    let administration = backend.administration();
+    let members = &backend.members;
     for stream in &state.streams {
         for member in state.members.keys() {
             let key = &stream.key;
-            let is_refused =
-                match administration.check_stream_owner(&session, &slug, key, member).await {
-                    Ok(()) => false,
-                    Err(ApiError::Refused { refusal }) => refusal.kind == RefusalKind::Invalid,
-                    Err(error) => return Err(error),
-                };
+            let is_refused = match members.check_stream_owner(&session, &slug, key, member).await {
+                Ok(()) => false,
+                Err(ApiError::Refused { refusal }) => refusal.kind == RefusalKind::Invalid,
+                Err(error) => return Err(error),
+            };
             if is_refused || is_barred_from_streams(&state, member) {
                 barred.0.entry(key.clone()).or_default().push(member.clone());
             }

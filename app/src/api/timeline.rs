@@ -55,7 +55,7 @@ pub async fn add_moments(
     #[server(default)] kind: TimelineEntryKind,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, None).await?;
     let (stream, evidence) = (non_blank(stream).map(StreamKey), parse_evidence_lines(&evidence)?);
     let (entries, zone, skipped) =
         parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
@@ -71,6 +71,7 @@ pub async fn add_moments(
     let added = format!("{}{read_as}.", NewTimelineEntry::format_confirmation(&entries));
     let summary = [vec![added], skipped].concat().join(" ");
     let result = backend
+        .writes
         .execute_command(
             &session,
             &slug,
@@ -89,7 +90,7 @@ pub async fn timed(
     #[server(default)] words: String,
 ) -> Result<TimestampedEntries, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.list_timestamped_entries(&session, &slug, evidence, &words).await
+    backend.files.list_timestamped_entries(&session, &slug, evidence, &words).await
 }
 
 /// Imports evidence lines into the timeline, skipping duplicates. Each entry cites its line.
@@ -106,6 +107,7 @@ pub async fn take_over(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend
+        .files
         .import_into_timeline(
             &session,
             &slug,
@@ -123,7 +125,7 @@ pub async fn feed_timeline(
     evidence: EvidenceId,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.refresh_timeline_feed(&session, &slug, command_id, evidence).await
+    backend.queries.refresh_timeline_feed(&session, &slug, command_id, evidence).await
 }
 
 /// The timeline as of `at`, or the current one, with its automatic entries.

@@ -24,7 +24,7 @@ pub async fn read_tool_form(
     #[server(default)] text: String,
 ) -> Result<ToolForm, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.load_tool_form(&session, &slug, &stream, &text).await
+    backend.queries.load_tool_form(&session, &slug, &stream, &text).await
 }
 
 /// Queues a call. The arguments' names are values here, so they cannot collide with other fields.
@@ -45,8 +45,9 @@ pub async fn call_tool(
         form.question = parse_id(&question)?;
         form.expects =
             non_blank(expects).map(|text| parse_expectation(&text, &follows_from)).transpose()?;
-        form.text = backend.write_tool_call(&session, &slug, &stream, &tool, &arguments).await?;
-        backend.run_query(&session, &slug, command_id, form.clone()).await
+        form.text =
+            backend.queries.write_tool_call(&session, &slug, &stream, &tool, &arguments).await?;
+        backend.queries.run_query(&session, &slug, command_id, form.clone()).await
     };
     let outcome = run.await;
     let mut params = vec![("text".to_owned(), non_blank(form.text).unwrap_or(tool))];

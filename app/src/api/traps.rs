@@ -28,8 +28,8 @@ pub async fn read_traps(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TrapList>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view = backend.list_traps(&session, &slug, &snapshot.state).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let view = backend.queries.list_traps(&session, &slug, &snapshot.state).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -39,7 +39,7 @@ pub async fn read_trap_warnings(
     evidence: EvidenceId,
 ) -> Result<Vec<TrapWarning>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.read_trap_warnings(&session, &slug, evidence).await
+    backend.queries.read_trap_warnings(&session, &slug, evidence).await
 }
 
 /// Writes nothing. It uses POST to keep query text out of URLs.
@@ -51,7 +51,7 @@ pub async fn check_draft(
     #[server(default)] step_secs: Option<u32>,
 ) -> Result<Vec<TrapWarning>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.check_draft(&session, &slug, DraftQuery { language, text, step_secs }).await
+    backend.queries.check_draft(&session, &slug, DraftQuery { language, text, step_secs }).await
 }
 
 #[server(prefix = "/rpc", endpoint = "suggest-trap", input = GetUrl, output = Text)]
@@ -60,7 +60,7 @@ pub async fn suggest_trap(
     retraction: RetractionId,
 ) -> Result<TrapSuggestion, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.suggest_trap(&session, &slug, retraction).await
+    backend.queries.suggest_trap(&session, &slug, retraction).await
 }
 
 #[server(prefix = "/rpc", endpoint = "save-trap")]

@@ -15,12 +15,12 @@ pub async fn upload_token(
     #[server(default)] hours: Option<u32>,
 ) -> Result<UploadToken, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.create_upload_token(&session, &slug, &stream, hours.unwrap_or(2)).await
+    backend.files.create_upload_token(&session, &slug, &stream, hours.unwrap_or(2)).await
 }
 
 /// Revokes all upload tokens of a stream and returns how many were still valid.
 #[server(name = EndUploadTokens, prefix = "/rpc", endpoint = "end-upload-tokens")]
 pub async fn end_upload_tokens(slug: Slug, stream: StreamKey) -> Result<u64, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.revoke_upload_tokens(&session, &slug, &stream).await
+    backend.files.revoke_upload_tokens(&session, &slug, &stream).await
 }

@@ -7,7 +7,7 @@ use crate::markup::overview::first_screen::Scene;
 #[cfg(feature = "ssr")]
 use crate::markup::wall::Screen;
 #[cfg(feature = "ssr")]
-use api::alerts::{AlertReport, Alerts};
+use api::alerts::AlertReport;
 #[cfg(feature = "ssr")]
 use api::caller::Session;
 use api::error::ApiError;
@@ -33,11 +33,11 @@ pub async fn load_wall_screen(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<WallScreen>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let state = &*snapshot.state;
-    let alert = load_scene(backend.alerts(), &session, &slug, state, at).await;
-    let leaders = backend.read_leaders(&session, &slug, state, at).await;
-    let charts = backend.draw_chart_cards(&session, &slug, state).await;
+    let alert = load_scene(backend.alerts.as_ref(), &session, &slug, state, at).await;
+    let leaders = backend.kafka.read_leaders(&session, &slug, state, at).await;
+    let charts = backend.reports.draw_chart_cards(&session, &slug, state).await;
     // The status must stay readable, so a part that fails only says so.
     let errors = [
         ("the alert", alert.as_ref().err()),
@@ -61,7 +61,7 @@ pub async fn load_wall_screen(
 
 #[cfg(feature = "ssr")]
 async fn load_scene<'a>(
-    alerts: &dyn Alerts,
+    alerts: &dyn api::services::AlertService,
     session: &Session,
     slug: &'a Slug,
     state: &'a State,

@@ -15,8 +15,8 @@ pub(crate) struct Leadership<'a> {
 
 impl<'a> Leadership<'a> {
     /// If the chart cannot be drawn, the summary of the counts takes its place.
-    pub async fn load(backend: &dyn Services, leaders: &'a Leaders, layout: LeadersLayout) -> Self {
-        match backend.draw_leaders(leaders, layout).await {
+    pub async fn load(backend: &Services, leaders: &'a Leaders, layout: LeadersLayout) -> Self {
+        match backend.kafka.draw_leaders(leaders, layout).await {
             Ok(drawn) => Self { leaders, drawn, failure: None },
             Err(error) => {
                 let mut drawn = DrawnLeaders::default();

@@ -40,7 +40,7 @@ pub(crate) struct Screen<'a> {
 }
 
 impl Screen<'_> {
-    pub async fn draw(&self, backend: &dyn Services) -> Html {
+    pub async fn draw(&self, backend: &Services) -> Html {
         let lanes = ShownLanes::new(self.state, self.find_present());
         let mut graphs = graphs::draw_graphs(backend, self, &lanes).await;
         let wall = build_wall(self.state, self.names);

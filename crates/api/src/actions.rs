@@ -28,7 +28,7 @@ pub fn cite_hypothesis(text: String, hypothesis: Option<HypothesisId>) -> String
 /// The steps that follow a saved action. A step that fails adds a hint and does not fail the save.
 #[derive(Clone, Copy)]
 pub struct MeasurementSteps<'a> {
-    services: &'a dyn Services,
+    services: &'a Services,
     session: &'a Session,
     slug: &'a Slug,
     command_id: &'a CommandId,
@@ -37,7 +37,7 @@ pub struct MeasurementSteps<'a> {
 impl<'a> MeasurementSteps<'a> {
     /// Each step derives its own ID from `command_id`.
     pub fn new(
-        services: &'a dyn Services,
+        services: &'a Services,
         session: &'a Session,
         slug: &'a Slug,
         command_id: &'a CommandId,
@@ -58,16 +58,19 @@ impl<'a> MeasurementSteps<'a> {
             if let Some(effect) = effect {
                 let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
                 saved.seq = services
+                    .writes
                     .execute_command(session, slug, self.step_id("metric"), command)
                     .await?
                     .seq;
             }
-            if arrives_by_itself(&services.load_snapshot(session, slug, None).await?.state, action)
-            {
+            if arrives_by_itself(
+                &services.incidents.load_snapshot(session, slug, None).await?.state,
+                action,
+            ) {
                 return Ok(None);
             }
             let id = self.step_id(&action.to_string());
-            services.measure_action(session, slug, id, action).await.map(Some)
+            services.analyses.measure_action(session, slug, id, action).await.map(Some)
         };
         let hint = match steps.await {
             Ok(None) => None,
@@ -88,7 +91,9 @@ impl<'a> MeasurementSteps<'a> {
 
     /// Measures again the actions whose windows changed because `action` was done at `at`.
     pub async fn update_neighbours(self, action: ActionId, at: Micros, saved: &mut CommandResult) {
-        let Ok(snapshot) = self.services.load_snapshot(self.session, self.slug, None).await else {
+        let Ok(snapshot) =
+            self.services.incidents.load_snapshot(self.session, self.slug, None).await
+        else {
             return;
         };
         let state = &snapshot.state;

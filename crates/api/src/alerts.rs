@@ -6,21 +6,13 @@ mod present;
 pub use past::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 pub use present::{Firing, MetricSeries, Outage, Present};
 
-#[cfg(feature = "backend")]
-use crate::caller::Session;
 use crate::changes::{ServicesView, Windows};
-#[cfg(feature = "backend")]
-use crate::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 #[cfg(feature = "backend")]
 use ledger::id::Slug;
 #[cfg(feature = "backend")]
-use ledger::model::command::{CommandResult, NewStream};
-#[cfg(feature = "backend")]
 use ledger::model::state::State;
-#[cfg(feature = "backend")]
-use ledger::rules::episodes::LevelChoice;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use std::any::Any;
@@ -35,85 +27,6 @@ pub type AlertDrawing = Arc<dyn Any + Send + Sync>;
 /// function's arguments.
 #[cfg(feature = "backend")]
 pub type DrawAlert = fn(&Slug, &State, AlertReport, Option<AlertChart>, Present) -> AlertDrawing;
-
-#[cfg(feature = "backend")]
-#[async_trait::async_trait]
-pub trait Alerts: Send + Sync {
-    /// The alerts of the last two weeks on the sources that the caller may use, as far as they have
-    /// been read. It never waits for a source, so ask again while one is being read.
-    /// Only alerts whose labels have all words of `filter` are listed.
-    async fn list_past_alerts(
-        &self,
-        session: &Session,
-        filter: &str,
-    ) -> Result<PastAlerts, ApiError>;
-    /// Opens a solo incident for an [`AlertEpisode::choice`] and starts its first look, unless the
-    /// caller may see an incident that has the alert. Streams that they may not query are left out.
-    async fn open_past_alert(
-        &self,
-        session: &Session,
-        choice: &str,
-        streams: Vec<NewStream>,
-    ) -> Result<Slug, ApiError>;
-    /// Records the alerts in `json` as the start of the caller's incident, unless it has one. The
-    /// first look runs in the background.
-    async fn start_from_alert(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        json: String,
-        runs_first_pass: bool,
-    ) -> Result<(), ApiError>;
-    /// `None` unless the alert has a chart that can be read and is not retracted.
-    async fn load_alert_chart(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Option<AlertChart>, ApiError>;
-    /// How the alert's metric stands now. `None` if the incident is over, or has no such metric on a
-    /// live source. However often it is called, the source is read at most every 15 seconds.
-    async fn read_present(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Option<Present>, ApiError>;
-    /// Draws the alert once for all callers who get the same state and the same present, so all must
-    /// pass the same `draw`. `None` if there is nothing to share, such as without a present.
-    async fn share_alert_drawing(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        draw: DrawAlert,
-    ) -> Result<Option<AlertDrawing>, ApiError>;
-    /// Makes the crossings of a level the episodes of an incident without an alert, in place of any
-    /// earlier level. The result's hint says whether Inquest follows it from now on.
-    async fn set_level(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        choice: LevelChoice,
-    ) -> Result<CommandResult, ApiError>;
-    /// Starts the first look of an alert that had none, or repeats its scans up to now. This
-    /// includes the sources of [`Self::list_shareable_sources`].
-    async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
-    /// The restricted sources that a first look leaves out until the caller asks for their scan. Empty
-    /// while no first look can start.
-    async fn list_shareable_sources(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<String>, ApiError>;
-    /// Repeats the scans of a first look at the first episode or the start of a climb.
-    async fn scan_origin(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
-    /// `None` for an incident without an alert.
-    async fn report_alert(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Option<AlertReport>, ApiError>;
-}
 
 /// An alert, and the results of its first look. Those are left out once there is a root cause.
 #[derive(Clone, Debug, Default, PartialEq)]

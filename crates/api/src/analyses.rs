@@ -1,46 +1,11 @@
 //! What every analysis shares: its description, its inputs and its result.
 
-#[cfg(feature = "backend")]
-use crate::caller::Session;
-#[cfg(feature = "backend")]
-use crate::error::ApiError;
 use crate::kafka_readings::FollowedPage;
-#[cfg(feature = "backend")]
-use crate::records::RunStarted;
 use evidence::reading::Table;
-#[cfg(feature = "backend")]
-use ledger::id::{CommandId, Slug};
 use ledger::id::{EvidenceId, StreamKey};
-#[cfg(feature = "backend")]
-use ledger::model::state::State;
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-/// Runs the registered analyses. An unknown name is `Missing`.
-#[cfg(feature = "backend")]
-#[async_trait::async_trait]
-pub trait Analyses: Send + Sync {
-    fn list_analyses(&self) -> Vec<Descriptor>;
-    /// Analyzes the evidence in `state`, and sends no query.
-    async fn analyze(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        name: &str,
-        params: &Params,
-    ) -> Result<AnalysisResult, ApiError>;
-    /// Queues the queries of an analysis. Only the stream's owner may.
-    async fn run_analysis_queries(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        name: &str,
-        request: QueryRequest,
-    ) -> Result<Vec<RunStarted>, ApiError>;
-}
 
 /// Describes an analysis to pages, REST and MCP.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

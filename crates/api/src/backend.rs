@@ -1,9 +1,8 @@
 //! The headers of a request, and the incident as its caller sees it.
 
-use crate::records::{Frame, Me};
+use crate::records::Frame;
 use http::{HeaderMap, header};
-use ledger::id::Slug;
-use ledger::model::actor::{AuthMethod, Names};
+use ledger::model::actor::Names;
 use ledger::model::state::State;
 use std::sync::Arc;
 

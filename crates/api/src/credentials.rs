@@ -1,16 +1,8 @@
 //! Agent credentials: an account's lasting secret for its own agent, valid in every incident.
 
-#[cfg(feature = "backend")]
-use crate::caller::Session;
-#[cfg(feature = "backend")]
-use crate::error::ApiError;
-#[cfg(feature = "backend")]
-use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::access::agents::SeatRole;
 use ledger::id::ActorId;
-#[cfg(feature = "backend")]
-use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,29 +67,4 @@ pub struct MemberAgent {
     pub owner_name: String,
     /// `None` once the credential or its owner's access has ended.
     pub role: Option<SeatRole>,
-}
-
-#[cfg(feature = "backend")]
-#[async_trait]
-pub trait Credentials: Send + Sync {
-    /// Creates a credential for the session's own account.
-    async fn create_credential(
-        &self,
-        session: &Session,
-        new: NewCredential,
-    ) -> Result<IssuedCredential, ApiError>;
-
-    /// The active credentials of the session's account, oldest first. The command line's own
-    /// session gets those of all accounts.
-    async fn list_credentials(&self, session: &Session) -> Result<Vec<CredentialInfo>, ApiError>;
-
-    /// Ends a credential and frees its streams. `Missing` unless the session is its owner's or an
-    /// administrator's.
-    async fn revoke_credential(&self, session: &Session, id: &str) -> Result<(), ApiError>;
-
-    async fn list_member_agents(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<MemberAgent>, ApiError>;
 }

@@ -14,12 +14,11 @@
 //! | `consumer_groups`, `leaders`, `kafka_readings` | Kafka |
 //! | `alerts`, `related`, `scope` | Alerts, related incidents, and where scans look |
 //! | `sign_in`, `credentials` | The access of people and their agents |
-//! | `administration`, `audit`, `storage` | Administration |
+//! | `audit`, `storage` | Administration |
 
 #[cfg(feature = "backend")]
 pub mod actions;
-#[cfg(feature = "backend")]
-pub mod administration;
+
 pub mod alerts;
 pub mod analyses;
 pub mod audit;

@@ -1,39 +1,8 @@
 //! The measurements in a text, each checked against the evidence that the text cites.
 
-#[cfg(feature = "backend")]
-use crate::caller::Session;
-#[cfg(feature = "backend")]
-use crate::error::ApiError;
 use evidence::time::Micros;
-#[cfg(feature = "backend")]
-use ledger::id::Slug;
 use ledger::id::{AnyId, EvidenceId};
-#[cfg(feature = "backend")]
-use ledger::model::state::State;
-#[cfg(feature = "backend")]
-use ledger::post_mortem::NumberPoints;
 use serde::{Deserialize, Serialize};
-
-#[cfg(feature = "backend")]
-#[async_trait::async_trait]
-pub trait Numbers: Send + Sync {
-    /// Returns the measurements of each claim, in reading order. Records nothing.
-    async fn trace_numbers(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        claims: &[Claim],
-    ) -> Result<Vec<Vec<TracedNumber>>, ApiError>;
-
-    /// The numbers in `state` that are open points of the post-mortem, and the texts that could not
-    /// be checked in time.
-    async fn list_number_points(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<NumberPoints, ApiError>;
-}
 
 /// A recorded text or a draft.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,39 +4,6 @@ use crate::alerts::KnownFix;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
-#[cfg(feature = "backend")]
-use {
-    crate::{caller::Session, error::ApiError},
-    ledger::id::TimelineEntryId,
-};
-
-#[cfg(feature = "backend")]
-#[async_trait::async_trait]
-pub trait Related: Send + Sync {
-    /// Leaves out every incident that the caller may not see. `is_scoped` sets apart the nearby
-    /// incidents outside the incident's scope.
-    async fn list_related(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        is_scoped: bool,
-    ) -> Result<Relatives, ApiError>;
-    /// Moves the alerts of `other` to `slug`, and closes `other`. Repeating it changes nothing.
-    async fn merge_incident(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        other: &Slug,
-    ) -> Result<(), ApiError>;
-    /// Moves the alert of a timeline entry to a new incident, which it returns. Repeating it returns
-    /// the same incident.
-    async fn move_alert_out(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        entry: TimelineEntryId,
-    ) -> Result<Slug, ApiError>;
-}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Relatives {

@@ -4,42 +4,6 @@ use crate::changes::Windows;
 use evidence::time::Window;
 use ledger::rules::scope::{Member, Scope};
 use std::collections::BTreeSet;
-#[cfg(feature = "backend")]
-use {
-    crate::{caller::Session, error::ApiError},
-    ledger::{id::Slug, model::state::State, rules::scope::ScopeChange},
-};
-
-#[cfg(feature = "backend")]
-#[async_trait::async_trait]
-pub trait Scopes: Send + Sync {
-    /// Describes the scope as it is now or in an `earlier` state, and never waits for a source. `None` if
-    /// the incident has no live source to scan.
-    async fn report_scope(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        earlier: Option<&State>,
-    ) -> Result<Option<ScopeReport>, ApiError>;
-    /// Counts what has happened outside the scope, with the caller's own access. It never waits for a
-    /// source, so ask again after [`Elsewhere::Pending`].
-    async fn count_elsewhere(&self, session: &Session, slug: &Slug) -> Result<Elsewhere, ApiError>;
-    /// Fails unless the caller may change the scope.
-    async fn list_scope_choices(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<ScopeChoices, ApiError>;
-    /// Records the change under the caller's name.
-    async fn change_scope(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        change: ScopeChange,
-    ) -> Result<NextScan, ApiError>;
-    /// Forgets the scope that is remembered for the rule of the incident's alert.
-    async fn forget_scope(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
-}
 
 #[derive(Clone, Debug, Default)]
 pub struct ScopeReport {

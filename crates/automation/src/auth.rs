@@ -8,6 +8,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
+use engine::access::Access;
 use engine::{Bearer, Engine};
 use sources::config::AutomationConfig;
 use std::num::NonZeroU32;
@@ -18,7 +19,7 @@ use tokio::sync::watch;
 const WEBHOOK_PATH: &str = "/api/v1/webhooks/alertmanager";
 
 pub(crate) struct Authenticator {
-    engine: Engine,
+    engine: Arc<Engine>,
     requests_per_minute: NonZeroU32,
     runs_first_pass: bool,
     stopped: watch::Receiver<bool>,
@@ -31,12 +32,18 @@ impl Authenticator {
         stopped: watch::Receiver<bool>,
     ) -> Arc<Self> {
         let AutomationConfig { requests_per_minute, runs_first_pass, .. } = *config;
-        Arc::new(Self { engine, requests_per_minute, runs_first_pass, stopped })
+        Arc::new(Self { engine: Arc::new(engine), requests_per_minute, runs_first_pass, stopped })
     }
 
     async fn identify(&self, secret: String) -> Result<Client, ApiError> {
-        let bearer = self.engine.authenticate_bearer(&secret).await?;
-        Ok(Client::new(bearer, secret, self.runs_first_pass, self.stopped.clone()))
+        let bearer = self.engine.members.authenticate_bearer(&secret).await?;
+        Ok(Client::new(
+            self.engine.clone(),
+            bearer,
+            secret,
+            self.runs_first_pass,
+            self.stopped.clone(),
+        ))
     }
 
     /// Serves a notification that has an alert token, and notes the outcome for the token's owner.
@@ -46,13 +53,14 @@ impl Authenticator {
         request: Request,
         next: Next,
     ) -> Result<Response, Problem> {
-        let sender = self.engine.authenticate_alert_token(&secret).await?;
+        let sender = self.engine.members.authenticate_alert_token(&secret).await?;
         let id = sender.caller.token.id.clone();
         let runs_first_pass = self.runs_first_pass || sender.runs_first_pass;
         let bearer = Bearer::Token(sender.caller);
-        let client = Client::new(bearer, secret, runs_first_pass, self.stopped.clone());
+        let client =
+            Client::new(self.engine.clone(), bearer, secret, runs_first_pass, self.stopped.clone());
         let response = self.serve(client, request, next).await.into_response();
-        self.engine.note_alert_token_use(&id, response.status().as_u16()).await;
+        self.engine.members.note_alert_token_use(&id, response.status().as_u16()).await;
         Ok(response)
     }
 
@@ -90,7 +98,7 @@ pub(crate) async fn authenticate(
 ) -> Result<Response, Problem> {
     let secret = find_bearer_token(request.headers()).ok_or(ApiError::SignIn)?.to_owned();
     let is_notification = request.method() == Method::POST && request.uri().path() == WEBHOOK_PATH;
-    if is_notification && Engine::is_alert_token(&secret) {
+    if is_notification && Access::is_alert_token(&secret) {
         return authenticator.deliver_alerts(secret, request, next).await;
     }
     let client = authenticator.identify(secret).await?;

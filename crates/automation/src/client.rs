@@ -8,15 +8,18 @@ use crate::problem::{Problem, ProblemCode};
 use api::caller::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, TokenScope};
+use engine::access::Access;
 use engine::{Bearer, CredentialHolder, Engine, Seat, TokenHolder};
 use evidence::time::Micros;
 use ledger::access::agents::SeatRole;
 use ledger::id::{Slug, StreamKey};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 
 #[derive(Clone)]
 pub(crate) struct Client {
+    engine: Arc<Engine>,
     bearer: Bearer,
     /// Set once a credential has [entered](Self::enter) an incident.
     seat: Option<Seat>,
@@ -39,12 +42,13 @@ pub(crate) enum Role {
 
 impl Client {
     pub fn new(
+        engine: Arc<Engine>,
         bearer: Bearer,
         secret: String,
         runs_first_pass: bool,
         stopped: watch::Receiver<bool>,
     ) -> Self {
-        Self { bearer, seat: None, runs_first_pass, secret, stopped }
+        Self { engine, bearer, seat: None, runs_first_pass, secret, stopped }
     }
 
     /// Seats a credential in an incident, without writing anything. A token stays as it is.
@@ -75,7 +79,7 @@ impl Client {
         self.seat.as_ref().is_some_and(|seat| !seat.has_joined)
     }
 
-    /// Its engine and session read every incident that the owner may see.
+    /// Its session reads every incident that the owner may see.
     pub fn credential(&self) -> Option<&CredentialHolder> {
         match &self.bearer {
             Bearer::Credential(caller) => Some(caller),
@@ -92,11 +96,7 @@ impl Client {
     }
 
     pub fn engine(&self) -> &Engine {
-        match (&self.seat, &self.bearer) {
-            (Some(seat), _) => &seat.engine,
-            (None, Bearer::Credential(caller)) => &caller.engine,
-            (None, Bearer::Token(caller)) => &caller.engine,
-        }
+        &self.engine
     }
 
     pub fn session(&self) -> &Session {
@@ -174,7 +174,7 @@ impl Client {
 
     /// Refuses all but a personal token.
     pub(crate) fn require_person(&self) -> Result<&TokenHolder, Problem> {
-        Engine::reject_alert_token(&self.secret)?;
+        Access::reject_alert_token(&self.secret)?;
         self.require_alert_sender()
     }
 
@@ -192,7 +192,7 @@ impl Client {
 
     /// Fails if the secret has expired or been revoked since the request arrived.
     pub(crate) async fn reauthenticate(&self) -> Result<(), ApiError> {
-        self.engine().authenticate_bearer(&self.secret).await.map(drop)
+        self.engine().members.authenticate_bearer(&self.secret).await.map(drop)
     }
 
     /// Completes after `duration`, or earlier at shutdown.

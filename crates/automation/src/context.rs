@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use api::batch::Batch;
 use api::caller::Session;
 use api::error::ApiError;
-use api::services::{Commands, Services};
+use api::services::WriteService;
 use engine::Engine;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::access::authorization::Audience;
@@ -60,7 +60,8 @@ impl Context {
     pub async fn load(client: Client, slug: Slug, command_id: CommandId) -> Result<Self, Problem> {
         let deadline = Instant::now() + Duration::from_secs(MAX_WAIT_SECS);
         let client = client.enter(&slug).await?;
-        let (ledger, state) = client.engine().authorize_incident(client.session(), &slug).await?;
+        let (ledger, state) =
+            client.engine().access.authorize_incident(client.session(), &slug).await?;
         Ok(Self {
             client,
             slug,
@@ -74,7 +75,7 @@ impl Context {
     }
 
     pub async fn load_names(&mut self) -> Result<(), Problem> {
-        self.names = self.engine().visible_names(self.session(), &self.state).await?;
+        self.names = self.engine().access.visible_names(self.session(), &self.state).await?;
         Ok(())
     }
 
@@ -93,13 +94,13 @@ impl Context {
     /// Makes the operation's only write, so that a refusal saves nothing.
     pub async fn execute(&self, batch: impl Into<Batch>) -> Result<CommandResult, Problem> {
         let id = engine::requests::ids::derive_command(&self.command_id, "main");
-        Ok(self.engine().execute_batch(self.session(), &self.slug, id, batch.into()).await?)
+        Ok(self.engine().writer.execute_batch(self.session(), &self.slug, id, batch.into()).await?)
     }
 
     /// Loads the current state, and checks again that the client may read it.
     pub(crate) async fn refresh(&mut self) -> Result<(), Problem> {
         (_, self.state, self.names) =
-            self.engine().authorize_read(self.session(), &self.slug).await?;
+            self.engine().access.authorize_read(self.session(), &self.slug).await?;
         Ok(())
     }
 
@@ -123,8 +124,9 @@ impl Context {
         is_ready: &(dyn Fn(&State) -> bool + Sync),
     ) -> Result<(), Problem> {
         let deadline = self.client.sleep(Duration::from_secs(secs).min(self.time_left()));
-        self.state = self.engine().wait_until(&self.ledger, is_ready, deadline).await?;
-        if !self.engine().is_visible(self.session(), &self.slug, &Audience::of(&self.state)) {
+        self.state = self.engine().incidents.wait_until(&self.ledger, is_ready, deadline).await?;
+        if !self.engine().access.is_visible(self.session(), &self.slug, &Audience::of(&self.state))
+        {
             return Err(ApiError::Missing.into());
         }
         Ok(())
@@ -193,7 +195,7 @@ impl Context {
 
     /// API callers have no local time zone.
     pub fn times(&self) -> TimeContext {
-        self.state.anchor_times(TimeContext::new(self.engine().now()))
+        self.state.anchor_times(TimeContext::new(self.engine().clock.now()))
     }
 
     pub fn parse_time(

@@ -8,8 +8,8 @@ use crate::paging::{PageParams, Pager};
 use crate::problem::Problem;
 use crate::schema::{InputSchema, NamedSchema, Object, decode};
 use api::records::{Hit, IncidentSummary};
-use api::services::{Listing, Search};
-use engine::CredentialHolder;
+use api::services::IncidentService;
+use engine::{CredentialHolder, Engine};
 use ledger::id::Slug;
 use ledger::view::chip::ItemStatus;
 use serde::{Deserialize, Serialize};
@@ -52,7 +52,7 @@ pub(crate) async fn list_incidents(
     let pager = pager.with_params(decode(page)?)?;
     let ListIncidents { text } = decode(arguments)?;
     let engine = client.engine();
-    let summaries = engine.summarize_incidents(client.session()).await?;
+    let summaries = engine.reader.summarize_incidents(client.session()).await?;
     if let Some(text) = text.filter(|text| !text.trim().is_empty()) {
         return search(client, pager, &text, &summaries).await;
     }
@@ -71,7 +71,7 @@ async fn search(
     text: &str,
     summaries: &[IncidentSummary],
 ) -> Result<IncidentPage, Problem> {
-    let found = client.engine().search_incidents(client.session(), text).await?;
+    let found = client.engine().reader.search_incidents(client.session(), text).await?;
     if found.too_short {
         return Err(Problem::invalid("`text` needs a word of at least three characters"));
     }
@@ -100,7 +100,7 @@ async fn search(
 }
 
 async fn load_lessons(client: &Client, slug: &Slug) -> Result<Option<Lessons>, Problem> {
-    let (_, state) = client.engine().authorize_incident(client.session(), slug).await?;
+    let (_, state) = client.engine().access.authorize_incident(client.session(), slug).await?;
     Ok(describe_lessons(&state))
 }
 
@@ -115,15 +115,23 @@ fn describe_match(hit: &Hit) -> IncidentMatch {
 }
 
 /// The incidents in which a credential could work, newest first.
-pub(crate) async fn list_unclosed(caller: &CredentialHolder) -> Result<Vec<Slug>, Problem> {
-    let summaries = caller.engine.summarize_incidents(&caller.session).await?;
+pub(crate) async fn list_unclosed(
+    engine: &Engine,
+    caller: &CredentialHolder,
+) -> Result<Vec<Slug>, Problem> {
+    let summaries = engine.reader.summarize_incidents(&caller.session).await?;
     let rows = summaries.into_iter().map(|summary| summary.row);
     Ok(rows.filter(|row| row.closed.is_none()).map(|row| row.slug).collect())
 }
 
 /// Whether a call without `incident` can only mean this one: no other is open, and the agent has
 /// worked in no other. A conversation can be resumed long after its incident was closed.
-pub(crate) async fn is_default(caller: &CredentialHolder, slug: &Slug) -> Result<bool, Problem> {
-    let is_only_open = matches!(list_unclosed(caller).await?.as_slice(), [only] if only == slug);
-    Ok(is_only_open && caller.engine.has_joined_only(&caller.credential.agent, slug).await?)
+pub(crate) async fn is_default(
+    engine: &Engine,
+    caller: &CredentialHolder,
+    slug: &Slug,
+) -> Result<bool, Problem> {
+    let is_only_open =
+        matches!(list_unclosed(engine, caller).await?.as_slice(), [only] if only == slug);
+    Ok(is_only_open && engine.reader.has_joined_only(&caller.credential.agent, slug).await?)
 }

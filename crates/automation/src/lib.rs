@@ -35,7 +35,7 @@ mod streams;
 pub use mcp::bridge::run_stdio_bridge;
 pub use notifications::Notifier;
 
-use api::analyses::Analyses;
+use api::services::AnalysisService;
 use axum::{Router, middleware};
 use engine::Engine;
 use sources::config::AutomationConfig;
@@ -55,7 +55,7 @@ pub fn router(
     stopped: watch::Receiver<bool>,
 ) -> Router {
     let authenticator = auth::Authenticator::new(engine.clone(), config, stopped);
-    let operations = operations::Operations::new(&engine.list_analyses());
+    let operations = operations::Operations::new(&engine.analyses.list_analyses());
     rest::routes(&operations)
         .merge(mcp::routes(&engine.public_url, operations.clone()))
         .route_layer(middleware::from_fn_with_state(authenticator, auth::authenticate))

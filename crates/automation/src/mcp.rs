@@ -193,7 +193,7 @@ impl ServerHandler for Server {
     ) -> Result<ListResourcesResult, ErrorData> {
         let client = find_client(&call)?;
         let resources = match client.credential() {
-            Some(caller) => resources::list_across(&list_unclosed(caller).await?),
+            Some(caller) => resources::list_across(&list_unclosed(client.engine(), caller).await?),
             None => resources::list(&load_own_incident(client).await?),
         };
         Ok(ListResourcesResult::with_all_items(resources))

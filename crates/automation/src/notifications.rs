@@ -13,7 +13,6 @@ mod text;
 mod webhook;
 
 use api::error::ApiError;
-use api::services::Services;
 use engine::Engine;
 use ledger::id::LedgerId;
 use poster::{Memory, Outbox, Poster, Received};
@@ -51,7 +50,7 @@ impl Notifier {
         proxy: Option<Proxy>,
     ) -> Result<Self, ApiError> {
         let webhook = Webhook::new(url, proxy)?;
-        let feed = RwLock::new(engine.follow_changes().await?);
+        let feed = RwLock::new(engine.reader.follow_changes().await?);
         Ok(Self {
             poster: Arc::new(Poster { engine, feed, webhook }),
             outboxes: HashMap::new(),
@@ -70,7 +69,7 @@ impl Notifier {
             let changes = self.poster.feed.write().await.poll().await.unwrap_or_default();
             for change in changes.into_iter().filter(|change| message::may_be_news(&change.event)) {
                 let outbox = self.outboxes.entry(change.ledger.clone()).or_default();
-                outbox.changes.push(Received { change, at: self.poster.engine.now() });
+                outbox.changes.push(Received { change, at: self.poster.engine.clock.now() });
             }
             while let Some(ended) = self.tasks.try_join_next_with_id() {
                 self.finish_task(ended);

@@ -18,7 +18,7 @@ pub(crate) async fn count_request(
 ) -> Result<(), Duration> {
     let count =
         |full_at: &mut Micros, _: &[ServerId]| spend(full_at, Clock::system().now(), per_minute);
-    let counted = engine.coordination().update(&format!("rate/{token_id}"), RETENTION, count).await;
+    let counted = engine.coordination.update(&format!("rate/{token_id}"), RETENTION, count).await;
     // Reading must keep working while the database accepts no writes.
     counted.unwrap_or(Ok(()))
 }

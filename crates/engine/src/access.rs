@@ -1,28 +1,25 @@
 //! Resolves credentials to callers, and limits what a guest can see to their own incident.
 
-pub(crate) mod administration;
-pub(crate) mod alert_tokens;
 pub mod auth;
-pub(crate) mod credentials;
-mod disabling;
 pub(crate) mod drills;
-pub(crate) mod links;
-pub(crate) mod roster;
-pub(crate) mod seats;
-pub(crate) mod setup;
-pub(crate) mod sign_in;
+pub(crate) mod limits;
+mod listing;
 pub(crate) mod source_access;
-pub(crate) mod stream_moves;
-pub(crate) mod tokens;
+pub(crate) mod source_descriptions;
 pub(crate) mod visibility;
 
-use crate::access::auth::name_agent;
+use crate::access::auth::{Auth, name_agent};
+use crate::access::source_descriptions::SourceCatalog;
+use crate::accounts::sign_in::SSO_HINT;
+use crate::failed;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::{forbid, refuse};
-use crate::{Engine, failed};
 use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
-use api::records::{Me, SourceDescription};
+use api::records::{Account, DemoPerson, Me, SourceDescription};
+use auth::ALERT_TOKEN_PREFIX;
 use evidence::import::paste::KnownSource;
 use ledger::access::agents::{SeatRole, find_seat};
 use ledger::access::authorization::{Act, Audience, may};
@@ -30,8 +27,11 @@ use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::model::event::Role;
 use ledger::model::state::State;
+use sources::Sources;
+use sources::clock::Clock;
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+use store::Ledgers;
 
 /// The session of an operator with access to the data folder. It has an administrator's rights.
 pub fn command_line_session() -> Session {
@@ -41,7 +41,25 @@ pub fn command_line_session() -> Session {
     Session { me: Some(Me { actor, name }), only: None, zone: None, limits: Limits::None }
 }
 
-impl Engine {
+/// Decides who is calling, and which incidents and sources they may use.
+#[derive(Clone)]
+pub struct Access {
+    pub store: Arc<dyn Ledgers>,
+    pub auth: Handle<Auth>,
+    pub sources: Sources,
+    pub clock: Clock,
+    pub demo: bool,
+    pub incidents: Handle<IncidentStore>,
+    pub catalog: Handle<SourceCatalog>,
+    pub memory: Handle<AccessMemory>,
+}
+
+#[derive(Default)]
+pub struct AccessMemory {
+    demo_users: OnceLock<Vec<DemoPerson>>,
+}
+
+impl Access {
     /// Resolves a session token. A missing, expired or revoked token gives an anonymous session.
     pub async fn authenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
         let anonymous = Session { me: None, only: None, zone: None, limits: Limits::None };
@@ -104,7 +122,7 @@ impl Engine {
         let me = signed_in(session)?;
         let found = self.store.find_ledger_end(slug).await.map_err(failed)?;
         let (ledger, seq) = found.ok_or(ApiError::Missing)?;
-        let incident = self.load_incident_through(&ledger, seq).await?;
+        let incident = self.incidents.load_incident_through(&ledger, seq).await?;
         let state = incident.lock().await.state.clone();
         // An empty ledger may be about to become a private incident.
         if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
@@ -150,8 +168,8 @@ impl Engine {
             .await
             .map_err(failed)?
             .ok_or(ApiError::SignIn)?;
-        let ledger = self.ledger_at(slug).await?;
-        let state = self.state(&ledger).await?;
+        let ledger = self.incidents.ledger_at(slug).await?;
+        let state = self.incidents.state(&ledger).await?;
         let uploader = Caller::without_token(upload.actor);
         if upload.ledger != ledger || !self.is_in_audience(&uploader, &Audience::of(&state)) {
             return Err(ApiError::Missing);
@@ -216,9 +234,9 @@ impl Engine {
         &self,
         session: &Session,
     ) -> Result<Vec<SourceDescription>, ApiError> {
-        let Some(slug) = &session.only else { return Ok(self.list_sources(None)) };
+        let Some(slug) = &session.only else { return Ok(self.catalog.list_sources(None)) };
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        Ok(self.list_incident_sources(&ledger, slug, &state))
+        Ok(self.catalog.list_incident_sources(&ledger, slug, &state))
     }
 
     /// The visible sources with their URLs, for matching a pasted link.
@@ -233,6 +251,62 @@ impl Engine {
             .into_iter()
             .filter(|source| visible.iter().any(|own| own.name == source.name))
             .collect())
+    }
+
+    pub(crate) fn require_admin(&self, session: &Session) -> Result<(), ApiError> {
+        may(&State::default(), &signed_in(session)?.actor, Act::RunHouse)?;
+        session.limits.reject_token("administer the server")
+    }
+
+    /// Guards every way to get a session or an account without the identity provider.
+    pub(crate) fn require_passwords(&self, operation: &str) -> Result<(), ApiError> {
+        if self.auth.allows_passwords() {
+            return Ok(());
+        }
+        Err(forbid(operation, "this server allows only single sign-on", SSO_HINT))
+    }
+
+    /// Tells the holder of an alert token why a request is refused.
+    ///
+    /// # Errors
+    /// If `secret` has the form of an alert token.
+    pub fn reject_alert_token(secret: &str) -> Result<(), ApiError> {
+        if !Self::is_alert_token(secret) {
+            return Ok(());
+        }
+        let hint = "Use it only to POST to /api/v1/webhooks/alertmanager. \
+                    For anything else, create a personal token.";
+        Err(forbid("could not accept the token", "an alert token can only deliver alerts", hint))
+    }
+
+    /// Whether a secret has the form of an alert token, valid or not.
+    pub fn is_alert_token(secret: &str) -> bool {
+        secret.starts_with(ALERT_TOKEN_PREFIX)
+    }
+
+    /// Sets the users that visitors may act as in demo mode. Only the first call has an effect.
+    pub fn set_demo_users(&self, users: Vec<DemoPerson>) {
+        self.memory.demo_users.get_or_init(|| users);
+    }
+
+    pub(crate) fn demo_users(&self) -> Vec<DemoPerson> {
+        self.memory.demo_users.get().filter(|_| self.demo).cloned().unwrap_or_default()
+    }
+
+    pub(crate) async fn load_accounts(&self) -> Result<Vec<Account>, ApiError> {
+        let disabled = self.auth.people.list_disabled().await.map_err(failed)?;
+        let linked = self.auth.people.list_linked_accounts().await.map_err(failed)?;
+        let people = self.auth.people.list_people().await.map_err(failed)?;
+        let accounts = people.into_iter().map(|person| Account {
+            disabled: disabled.contains(&person.actor),
+            linked: linked.contains(&person.actor),
+            id: person.actor,
+            name: person.name,
+            admin: person.admin,
+            agent: person.agent,
+            created: person.created_at,
+        });
+        Ok(accounts.collect())
     }
 }
 

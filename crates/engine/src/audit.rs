@@ -4,13 +4,14 @@
 //! for each reader, so redactions and private incidents apply to earlier entries too.
 
 mod action;
-mod page;
 pub(crate) mod startup;
 pub mod system_ledger;
 
 pub use action::AuditAction;
 
-use crate::Engine;
+use crate::access::auth::Auth;
+use crate::failed;
+use crate::handle::Handle;
 use crate::requests::actors::signed_in;
 use crate::tasks::spawn_untracked;
 use api::caller::{Caller, Limits, Session};
@@ -19,8 +20,11 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::model::event::{Event, IncidentEvent, Role, TeamEvent};
 use sha2::{Digest, Sha256};
+use sources::Sources;
+use sources::clock::Clock;
+use std::sync::Arc;
 use store::audit::AuditRow;
-use store::{People, StoreError};
+use store::{Ledgers, People, StoreError};
 use uuid::Uuid;
 
 /// The author of automatic deletions. The log shows Inquest's own ID as the command line.
@@ -129,29 +133,37 @@ async fn store_entry(people: &People, now: Micros, entry: &Entry) -> Result<(), 
     people.add_audit_row(&entry.to_row(now)).await
 }
 
-impl Engine {
+/// Stores the entries of the audit log.
+#[derive(Clone)]
+pub struct AuditLog {
+    pub store: Arc<dyn Ledgers>,
+    pub auth: Handle<Auth>,
+    pub sources: Sources,
+    pub clock: Clock,
+}
+
+impl AuditLog {
     /// Stores an entry. See [`record`].
-    pub async fn audit(&self, entry: Entry) {
+    pub async fn record(&self, entry: Entry) {
         record(&self.auth.people, self.clock.now(), entry).await;
     }
 
     /// Records a download that the caller has authorized. See [`Entry::detail`].
-    pub async fn audit_export(
+    pub async fn record_export(
         &self,
         session: &Session,
         slug: &Slug,
         detail: &str,
     ) -> Result<(), ApiError> {
         let entry = Entry::new(AuditAction::Exported, &signed_in(session)?.actor.id);
-        self.audit(
-            entry.through(&session.limits).incident(&self.ledger_at(slug).await?).detail(detail),
-        )
-        .await;
+        let ledger =
+            self.store.find_ledger(slug).await.map_err(failed)?.ok_or(ApiError::Missing)?;
+        self.record(entry.through(&session.limits).incident(&ledger).detail(detail)).await;
         Ok(())
     }
 
     /// Records the newly appended events that change access or remove content.
-    pub(crate) async fn audit_events(
+    pub(crate) async fn record_events(
         &self,
         author: Author<'_>,
         ledger: &LedgerId,
@@ -159,7 +171,7 @@ impl Engine {
     ) {
         for event in events {
             if let Some(entry) = describe_event(author.id, event) {
-                self.audit(entry.through(author.limits).incident(ledger)).await;
+                self.record(entry.through(author.limits).incident(ledger)).await;
             }
         }
     }

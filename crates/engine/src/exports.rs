@@ -4,13 +4,12 @@
 pub(crate) mod charts;
 pub mod csv;
 pub(crate) mod downloads;
-pub mod drawing;
 mod leadership;
-mod leadership_chart;
 mod post_mortem;
 pub(crate) mod proofs;
 pub(crate) mod render;
 pub(crate) mod retractions;
+mod service;
 mod steps;
 mod stored_markup;
 mod titles;
@@ -19,98 +18,53 @@ pub(crate) mod versions;
 pub use post_mortem::{ExportRequest, ExportedFile, require_internal};
 pub use render::ExportFormat;
 
-use crate::Engine;
+use crate::access::Access;
+use crate::analyses::calculations::Calculations;
 use crate::analyses::numbers::MAX_EXPORT_WAIT;
-use crate::parsing::require_reads;
+use crate::analyzer::Analyzer;
+use crate::audit::AuditLog;
+use crate::caches::Caches;
+use crate::commands::Writer;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
 use api::caller::Session;
-use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
-use api::services::Exports;
-use async_trait::async_trait;
-use ledger::id::{HypothesisId, Slug, StreamKey};
+use ledger::id::{Slug, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
-use ledger::post_mortem::published::LaterRetractions;
-use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
     Charts, Document, ExportOptions, findings_file_with_names, markdown, running_note_with_names,
 };
-use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
-use ledger::view::steps::StepsView;
-use proofs::ProofOptions;
+use std::sync::Arc;
+use store::Ledgers;
+use store::blobs::BlobStore;
 
-#[async_trait]
-impl Exports for Engine {
-    async fn draw_chart_cards(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<ChartCards, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        Ok(self.load_chart_cards(&ledger, slug, state).await)
-    }
+/// Builds, exports and publishes documents.
+#[derive(Clone)]
+pub struct Reports {
+    pub store: Arc<dyn Ledgers>,
+    pub bodies: Arc<dyn BlobStore>,
+    pub audit: Handle<AuditLog>,
+    pub incidents: Handle<IncidentStore>,
+    pub access: Handle<Access>,
+    pub writer: Handle<Writer>,
+    pub analyzer: Handle<Analyzer>,
+    pub calculations: Handle<Calculations>,
+    pub charts: Handle<charts::Charts>,
+    pub memory: Handle<ReportsMemory>,
+}
 
-    async fn draw_steps(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        hypothesis: HypothesisId,
-        size: ProofSize,
-    ) -> Result<StepsView, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        self.load_steps(&ledger, slug, state, hypothesis, size).await.ok_or(ApiError::Missing)
-    }
+pub struct ReportsMemory {
+    version_support: retractions::SupportCache,
+}
 
-    async fn load_report_proofs(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        report: &mut Report,
-    ) -> Result<Proofs, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        self.title_references(&ledger, state, report).await;
-        let requests = report.list_proof_requests();
-        let options = ProofOptions::for_report(report, state);
-        Ok(self.load_proofs(&ledger, state, &requests, options).await)
-    }
-
-    async fn preview_proof(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        claim: Claim,
-    ) -> Result<Option<Proof>, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let request = ProofRequest::Claim(claim);
-        require_reads(async { Ok(self.prove_draft(&ledger, state, &request).await) }).await
-    }
-
-    async fn preview_figure(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-        request: ProofRequest,
-    ) -> Result<Option<Proof>, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        require_reads(async { Ok(self.prove_draft(&ledger, state, &request).await) }).await
-    }
-
-    async fn list_later_retractions(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<Vec<LaterRetractions>, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        self.find_later_retractions(&ledger, &state).await
+impl ReportsMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self { version_support: retractions::SupportCache::new(caches) }
     }
 }
 
-impl Engine {
+impl Reports {
     /// A stream's findings with their queries, as Markdown.
     pub async fn export_findings(
         &self,
@@ -120,14 +74,14 @@ impl Engine {
     ) -> Result<String, ApiError> {
         let build = |state: &State, names: &Names| findings_file_with_names(state, names, stream);
         let text = self.export_markdown(session, slug, build).await?;
-        self.audit_export(session, slug, "Findings").await?;
+        self.audit.record_export(session, slug, "Findings").await?;
         Ok(text)
     }
 
     /// The running note as Markdown.
     pub async fn export_note(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
         let text = self.export_markdown(session, slug, running_note_with_names).await?;
-        self.audit_export(session, slug, "Running note").await?;
+        self.audit.record_export(session, slug, "Running note").await?;
         Ok(text)
     }
 
@@ -138,8 +92,9 @@ impl Engine {
         slug: &Slug,
         build: impl FnOnce(&State, &Names) -> Option<Document>,
     ) -> Result<String, ApiError> {
-        let (ledger, state, names) = self.authorize_read(session, slug).await?;
-        let numbers = self.find_number_points(&ledger, &state, MAX_EXPORT_WAIT).await?;
+        let (ledger, state, names) = self.access.authorize_read(session, slug).await?;
+        let numbers =
+            self.calculations.find_number_points(&ledger, &state, MAX_EXPORT_WAIT).await?;
         to_markdown(build(&numbers.mark(&state), &names))
     }
 }

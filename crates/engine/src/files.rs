@@ -1,33 +1,45 @@
 //! Analyzes uploaded files and pasted text, and caches the result.
 
 mod dump_series;
-mod explore;
+pub(crate) mod entries;
 pub(crate) mod images;
-mod links;
 pub(crate) mod preview;
 mod report;
-mod services;
-mod text;
+mod service;
+pub(crate) mod text;
+pub(crate) mod upload;
+mod withholding;
 
 pub(crate) use dump_series::list_dump_drafts;
-pub(crate) use text::build_layout_cache;
 
-use crate::Engine;
-use crate::parsing::{LimitedBlob, scan_blob};
-use crate::requests::zones;
+use crate::access::Access;
+use crate::access::auth::Auth;
+use crate::audit::AuditLog;
+use crate::caches::Caches;
+use crate::commands::Writer;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::parsing::{LimitedBlob, ParseCache, scan_blob};
+use crate::requests::zones::{self, Times};
 use analysis_base::framework::selection::captured_at;
 use api::error::ApiError;
 use evidence::logs::entries::Entries;
 use evidence::time::{Micros, read_zone};
 use file_readers::files::readers::{analyze_capture, list_entries};
+use file_readers::files::viewer::FileLayout;
 use file_readers::{FileAnalysis, Options};
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::subjects::evidence::FileCorrections;
+use sources::Sources;
+use sources::clock::Clock;
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+use store::Ledgers;
+use store::blobs::BlobStore;
+use store::coordination::Coordination;
 
 pub(crate) type ByteStream = BoxStream<'static, io::Result<Vec<u8>>>;
 
@@ -52,10 +64,10 @@ impl Corrections {
 
 /// Evidence with a stored body that is neither a query result nor an image.
 pub(crate) struct StoredFile<'a> {
-    record: &'a Evidence,
-    title: &'a str,
+    pub(crate) record: &'a Evidence,
+    pub(crate) title: &'a str,
     /// Empty for pasted text.
-    name: &'a str,
+    pub(crate) name: &'a str,
     pub blob: LimitedBlob<'a>,
 }
 
@@ -97,7 +109,41 @@ impl<'a> StoredFile<'a> {
     }
 }
 
-impl Engine {
+/// Stores, analyzes and imports files.
+#[derive(Clone)]
+pub struct Files {
+    pub store: Arc<dyn Ledgers>,
+    pub bodies: Arc<dyn BlobStore>,
+    pub auth: Handle<Auth>,
+    pub sources: Sources,
+    pub clock: Clock,
+    pub coordination: Coordination,
+    pub public_url: String,
+    pub times: Handle<Times>,
+    pub audit: Handle<AuditLog>,
+    pub incidents: Handle<IncidentStore>,
+    pub access: Handle<Access>,
+    pub writer: Handle<Writer>,
+    pub memory: Handle<FilesMemory>,
+}
+
+pub struct FilesMemory {
+    max_file_mib: OnceLock<u32>,
+    analyses: ParseCache<Corrections, Arc<FileAnalysis>>,
+    file_layouts: ParseCache<Corrections, FileLayout>,
+}
+
+impl FilesMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self {
+            max_file_mib: OnceLock::default(),
+            analyses: ParseCache::new(caches),
+            file_layouts: text::build_layout_cache(caches),
+        }
+    }
+}
+
+impl Files {
     /// Analyzes a file or pasted text; `Missing` for any other evidence.
     pub async fn analyze_file(
         &self,
@@ -116,7 +162,7 @@ impl Engine {
             })
             .await
         };
-        self.0.files.get_or_parse(ledger, state, id, corrections, parse).await
+        self.memory.analyses.get_or_parse(ledger, state, id, corrections, parse).await
     }
 
     /// Analyzes every readable file and pasted text that is not retracted, oldest first.

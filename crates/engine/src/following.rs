@@ -3,7 +3,7 @@
 //!
 //! | Module | Contents |
 //! |---|---|
-//! | `host` | What the [`AlertFollower`] needs from the engine |
+
 //! | `ongoing` | Whether an incident goes on |
 //! | `schedule`, `checks` | When an incident is checked while nobody looks, and what is then done |
 //! | `rules`, `episodes` | Recording the rules behind the alerts, and reading them |
@@ -22,10 +22,10 @@
 mod chart;
 mod checks;
 mod delegation;
-mod effects;
+pub(crate) mod effects;
 mod episodes;
 mod history;
-mod host;
+
 pub(crate) mod kafka;
 mod kept_steps;
 mod measure;
@@ -43,12 +43,21 @@ pub(crate) use rate_limit::ReadingRateLimits;
 pub(crate) use rules::{ask_at, describe_rule, fit_event, write_survey};
 pub(crate) use schedule::Schedule;
 
+use crate::access::Access;
+use crate::access::source_descriptions::SourceCatalog;
+use crate::caches::Caches;
+use crate::commands::Writer;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::incidents::listing::Summaries;
+use crate::queries::Queries;
+use crate::results::Results;
 use crate::tasks::Tasks;
-use host::Host;
 use ledger::id::LedgerId;
 use sources::Sources;
 use sources::clock::Clock;
 use std::sync::Arc;
+use store::Ledgers;
 use store::blobs::BlobStore;
 use store::coordination::Coordination;
 
@@ -56,18 +65,38 @@ use store::coordination::Coordination;
 /// is.
 const MAX_DELAY_SECS: i64 = 6 * 3_600;
 
-/// Follows the incidents of one server. Its fields are all that it can reach. Cheap to clone.
+/// Follows the incidents of one server.
 #[derive(Clone)]
-pub(crate) struct AlertFollower {
-    host: Arc<dyn Host>,
-    clock: Clock,
-    tasks: Tasks,
-    sources: Sources,
-    blobs: Arc<dyn BlobStore>,
-    coordination: Coordination,
-    schedule: Arc<Schedule>,
-    rate_limits: Arc<ReadingRateLimits>,
+pub struct AlertFollower {
+    pub store: Arc<dyn Ledgers>,
+    pub bodies: Arc<dyn BlobStore>,
+    pub sources: Sources,
+    pub clock: Clock,
+    pub tasks: Tasks,
+    pub coordination: Coordination,
+    pub summaries: Handle<Summaries>,
+    pub schedule: Handle<Schedule>,
+    pub incidents: Handle<IncidentStore>,
+    pub catalog: Handle<SourceCatalog>,
+    pub access: Handle<Access>,
+    pub writer: Handle<Writer>,
+    pub results: Handle<Results>,
+    pub queries: Handle<Queries>,
+    pub memory: Handle<AlertFollowerMemory>,
+}
+
+pub struct AlertFollowerMemory {
+    rate_limits: ReadingRateLimits,
     kept_steps: Arc<KeptSteps>,
+}
+
+impl AlertFollowerMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self {
+            rate_limits: ReadingRateLimits::default(),
+            kept_steps: caches.register(KeptSteps::default()),
+        }
+    }
 }
 
 /// The name of the lease that a server must hold to measure the incident's actions.

@@ -5,8 +5,8 @@
 
 use crate::Engine;
 use crate::incidents::listing::QUIET_PERIOD;
-use crate::queries::watch::WATCH_TASK;
 use crate::tasks::{Loops, Rounds, TaskCount};
+use crate::watches::WATCH_TASK;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use sources::config::AutomationConfig;
@@ -48,35 +48,50 @@ pub(crate) enum Loop {
 
 impl Loop {
     pub fn run(self, engine: Engine) -> BoxFuture<'static, ()> {
-        let tasks = engine.tasks().clone();
+        let tasks = engine.tasks.clone();
         let every = |interval, name| Rounds::new(&tasks, name, interval);
         match self {
             Self::SourceHealth => engine.sources.clone().keep_probing().boxed(),
-            Self::StoreSignals => engine.apply_signals().boxed(),
-            Self::StorePoll => engine.poll_store(every(SECOND, "store_poll")).boxed(),
-            Self::WatchDiscovery => {
-                engine.discover_watches(every(5 * SECOND, "watch_discovery")).boxed()
+            Self::StoreSignals => (*engine.incidents).clone().apply_signals().boxed(),
+            Self::StorePoll => {
+                (*engine.incidents).clone().poll_store(every(SECOND, "store_poll")).boxed()
             }
-            Self::WatchSchedule => engine.run_due_watches(every(SECOND, "watch_schedule")).boxed(),
-            Self::FollowingDiscovery => engine
-                .follower()
+            Self::WatchDiscovery => (*engine.watcher)
+                .clone()
+                .discover_watches(every(5 * SECOND, "watch_discovery"))
+                .boxed(),
+            Self::WatchSchedule => {
+                (*engine.watcher).clone().run_due_watches(every(SECOND, "watch_schedule")).boxed()
+            }
+            Self::FollowingDiscovery => (*engine.follower)
+                .clone()
                 .discover_incidents(every(60 * SECOND, "following_discovery"))
                 .boxed(),
-            Self::FollowingSchedule => {
-                engine.follower().run_due_checks(every(SECOND / 2, "following_schedule")).boxed()
+            Self::FollowingSchedule => (*engine.follower)
+                .clone()
+                .run_due_checks(every(SECOND / 2, "following_schedule"))
+                .boxed(),
+            Self::Purge => {
+                (*engine.purger).clone().retry_purges(every(2 * SECOND, "purge")).boxed()
             }
-            Self::Purge => engine.retry_purges(every(2 * SECOND, "purge")).boxed(),
-            Self::Sweep => engine.sweep_daily(every(3_600 * SECOND, "sweep")).boxed(),
-            Self::Summaries => engine.save_summaries(every(QUIET_PERIOD, "summaries")).boxed(),
-            Self::AlertTidying { close_after } => {
-                engine.tidy_alerts(every(2 * SECOND, "alert_tidying"), close_after).boxed()
+            Self::Sweep => {
+                (*engine.incidents).clone().sweep_daily(every(3_600 * SECOND, "sweep")).boxed()
             }
-            Self::Retention { delete_after } => engine
+            Self::Summaries => {
+                (*engine.incidents).clone().save_summaries(every(QUIET_PERIOD, "summaries")).boxed()
+            }
+            Self::AlertTidying { close_after } => (*engine.alerts)
+                .clone()
+                .tidy_alerts(every(2 * SECOND, "alert_tidying"), close_after)
+                .boxed(),
+            Self::Retention { delete_after } => (*engine.alerts)
+                .clone()
                 .delete_untouched_incidents(every(10 * SECOND, "retention"), delete_after)
                 .boxed(),
-            Self::LostFirstLooks => {
-                engine.end_lost_first_looks(every(2 * SECOND, "lost_first_looks")).boxed()
-            }
+            Self::LostFirstLooks => (*engine.alerts)
+                .clone()
+                .end_lost_first_looks(every(2 * SECOND, "lost_first_looks"))
+                .boxed(),
         }
     }
 }
@@ -105,17 +120,17 @@ impl Engine {
     }
 
     /// Leaves this server's first looks to another server or to the next start. A shutdown goes on with
-    /// [`wait_for_runs`](Self::wait_for_runs) and [`Loops::stop`].
+    /// [`wait_for_runs`](crate::queries::Queries::wait_for_runs) and [`Loops::stop`].
     pub fn begin_shutdown(&self) {
-        self.tasks().stopping().cancel();
+        self.tasks.stopping().cancel();
     }
 
     /// The tasks and loops that are running or due, by name.
     pub fn count_tasks(&self) -> BTreeMap<&'static str, TaskCount> {
         // Watches fall due by the time of day. They are counted first, so that one which starts
         // meanwhile is not missed.
-        let due_watches = self.0.watches.count_due(self.clock.now());
-        let mut counts = self.tasks().count();
+        let due_watches = self.watcher.watches.count_due(self.clock.now());
+        let mut counts = self.tasks.count();
         counts.entry(WATCH_TASK).or_default().due += due_watches;
         counts
     }

@@ -1,29 +1,81 @@
 //! Runs queries at their sources, and reads, compares and diagnoses their results.
 
+use crate::access::Access;
+use crate::access::source_descriptions::SourceCatalog;
+use crate::analyzer::Analyzer;
+use crate::caches::Caches;
+use crate::commands::Writer;
+use crate::files::{Corrections, Files};
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::incidents::open_runs::Runs;
+use crate::parsing::ParseCache;
+use crate::requests::zones::Times;
+use crate::results::Results;
+use crate::tasks::Tasks;
+use crate::traps::Traps;
+use ::scan::changes::CustomEntries;
+use api::explore::Exploration;
+use evidence::time::Window;
+use sources::Sources;
+use sources::clock::Clock;
+use std::sync::{Arc, OnceLock};
+use store::Ledgers;
+use store::blobs::BlobStore;
+use store::coordination::Coordination;
+
 pub(crate) mod admission;
 mod backoff;
-mod cited_rows;
 mod code;
 pub(crate) mod comparison;
 pub(crate) mod completion;
 mod descriptions;
 pub(crate) mod diagnosis;
-pub(crate) mod effects;
+pub(crate) mod explore;
 pub(crate) mod feeds;
-pub(crate) mod log_search;
 pub(crate) mod paste;
 pub(crate) mod peek;
-pub(crate) mod redacted;
-pub(crate) mod responses;
 pub(crate) mod restrictions;
-pub(crate) mod results;
 pub(crate) mod runs;
 mod scan;
 pub(crate) mod scope;
-mod services;
+mod service;
 pub(crate) mod shared_reading;
-pub(crate) mod source_descriptions;
+mod stream_source;
 pub(crate) mod targets;
 mod tool_form;
 pub(crate) mod views;
-pub(crate) mod watch;
+
+/// Records queries, sends them and stores their responses.
+#[derive(Clone)]
+pub struct Queries {
+    pub store: Arc<dyn Ledgers>,
+    pub bodies: Arc<dyn BlobStore>,
+    pub sources: Sources,
+    pub clock: Clock,
+    pub tasks: Tasks,
+    pub coordination: Coordination,
+    pub runs: Handle<Runs>,
+    pub custom_entries: Arc<OnceLock<CustomEntries>>,
+    pub times: Handle<Times>,
+    pub incidents: Handle<IncidentStore>,
+    pub catalog: Handle<SourceCatalog>,
+    pub access: Handle<Access>,
+    pub traps: Handle<Traps>,
+    pub writer: Handle<Writer>,
+    pub files: Handle<Files>,
+    pub results: Handle<Results>,
+    pub analyzer: Handle<Analyzer>,
+    pub memory: Handle<QueriesMemory>,
+}
+
+pub struct QueriesMemory {
+    file_spans: ParseCache<Corrections, Window>,
+    explorations: ParseCache<(Corrections, String), Exploration>,
+}
+
+impl QueriesMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self { file_spans: ParseCache::new(caches), explorations: ParseCache::new(caches) }
+    }
+}

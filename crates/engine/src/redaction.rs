@@ -4,38 +4,39 @@
 //! the actor and reason are recorded. A body that cannot be deleted yet fails the request, and is
 //! retried.
 
-mod caches;
+mod deletion;
 mod derived;
 mod linked;
 mod losses;
-mod purge;
-mod repeats;
 mod reruns;
 mod rewrite;
 mod search;
+mod service;
 mod slug;
 mod unsearchable;
 mod versions;
 
-pub(crate) use caches::AppliedRedactions;
-pub(crate) use purge::PurgeStatus;
-
-use crate::audit::Author;
+use crate::access::Access;
+use crate::alerts::Alerts;
+use crate::audit::{AuditLog, Author};
 use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, write_conflict};
+use crate::exports::Reports;
+use crate::exports::charts::Charts;
 use crate::exports::versions::find_content;
+use crate::failed;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::incidents::purge::Purger;
 use crate::parsing::{is_redacted, raw_of, read_failed, track_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
+use crate::tasks::Tasks;
 use api::caller::{Caller, Session};
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope, describe_unsearched};
-use api::services::Redactions;
-use async_trait::async_trait;
 use derived::Reach;
 use ledger::access::authorization::{Act, may};
-use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId, Slug};
-use ledger::model::actor::Actor;
+use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId};
 use ledger::model::event::{Event, IncidentEvent, RewrittenEvent};
 use ledger::model::state::State;
 use ledger::post_mortem::published::StoredVersion;
@@ -44,9 +45,11 @@ use ledger_format::redaction::Secret;
 use ledger_format::{Record, body_sha256};
 use reruns::Reruns;
 use rewrite::Rewriter;
+use sources::clock::Clock;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use store::Appended;
-use store::blobs::BlobError;
+use std::sync::Arc;
+use store::blobs::{BlobError, BlobStore};
+use store::{Appended, Ledgers};
 
 const REDACTION_FAILED: &str = "could not redact";
 /// Shorter text would match too many unrelated words.
@@ -108,37 +111,23 @@ impl RedactionPlan {
     }
 }
 
-#[async_trait]
-impl Redactions for Engine {
-    async fn preview_redaction(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        form: RedactForm,
-    ) -> Result<RedactionScope, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        Ok(self.plan_redaction(session, &ledger, &form).await?.scope)
-    }
-
-    async fn apply_redaction(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        form: RedactForm,
-        listed: String,
-    ) -> Result<RedactionScope, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let (engine, session) = (self.clone(), session.clone());
-        // Pages reload during a redaction, which cancels the request. The redaction must still run
-        // to its end.
-        let redacting =
-            async move { engine.redact(&session, &ledger, &command_id, &form, &listed).await };
-        self.tasks().spawn("removal", redacting).await.map_err(failed)?
-    }
+/// Redacts text and deletes incidents.
+#[derive(Clone)]
+pub struct Redactor {
+    pub store: Arc<dyn Ledgers>,
+    pub bodies: Arc<dyn BlobStore>,
+    pub clock: Clock,
+    pub tasks: Tasks,
+    pub audit: Handle<AuditLog>,
+    pub purger: Handle<Purger>,
+    pub incidents: Handle<IncidentStore>,
+    pub access: Handle<Access>,
+    pub charts: Handle<Charts>,
+    pub reports: Handle<Reports>,
+    pub alerts: Handle<Alerts>,
 }
 
-impl Engine {
+impl Redactor {
     /// Scans the incident and those that are linked to it. Refuses a form that would erase nothing.
     async fn plan_redaction(
         &self,
@@ -146,12 +135,12 @@ impl Engine {
         ledger: &LedgerId,
         form: &RedactForm,
     ) -> Result<Preview, ApiError> {
-        may(&*self.state(ledger).await?, &signed_in(session)?.actor, Act::Redact)?;
+        may(&*self.incidents.state(ledger).await?, &signed_in(session)?.actor, Act::Redact)?;
         check_form(form)?;
         let mut plans = Plans::new();
         self.extend_plans(&mut plans, self.find_targets(ledger, form).await?).await?;
         let own = plans.remove(ledger).unwrap_or_default();
-        let state = self.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         self.check_not_empty(&own, ledger, &state).await?;
         let mut scope = summarize(&own);
         if !form.text.is_empty() {
@@ -186,7 +175,7 @@ impl Engine {
         check_reason(form)?;
         let RedactionScope { mut unsearched, linked, .. } = scope;
         if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
-            self.purge_after_redaction().await?;
+            self.purger.purge_after_redaction().await?;
             return Ok(RedactionScope { unsearched, linked, ..RedactionScope::default() });
         }
         let caller = &session.caller()?;
@@ -202,7 +191,7 @@ impl Engine {
             Box::pin(self.record_redaction(caller, ledger, command_id, own, form.why.trim()))
                 .await?;
         drop(leases);
-        self.purge_after_redaction().await.and(recorded.caught_up)?;
+        self.purger.purge_after_redaction().await.and(recorded.caught_up)?;
         unsearched.retain(|id| !recorded.scope.evidence.contains(id));
         Ok(RedactionScope { unsearched, linked, ..recorded.scope })
     }
@@ -216,7 +205,7 @@ impl Engine {
         mut plan: RedactionPlan,
         why: &str,
     ) -> Result<Recorded, ApiError> {
-        let incident = self.load_incident(ledger).await?;
+        let incident = self.incidents.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
         for _ in 0..MAX_ATTEMPTS {
             if !plan.target.is_linked {
@@ -232,7 +221,7 @@ impl Engine {
             plan.strays = self.find_strays(ledger, &folded.state, &plan.target).await?;
             // First, so that a redaction interrupted between the two steps can be repeated.
             self.redact_slug(ledger, &plan.target.text).await?;
-            self.delete_live_chart(ledger).await?;
+            self.charts.delete_live_chart(ledger).await?;
             // A failed upload cannot be searched, nor told from one that is still running.
             self.bodies.abort_unfinished(ledger).await.map_err(failed)?;
             let secret = describe_secret(&folded.state, &plan.target.text);
@@ -240,22 +229,28 @@ impl Engine {
             let mut events: Vec<_> = versions.copies.iter().map(StoredVersion::to_event).collect();
             events.push(to_event(&plan, &versions.deleted, why));
             let at = folded.state.at.max(self.clock.now());
-            let records =
-                self.seal_events(ledger, &folded, &caller.actor.id, command_id, at, &events)?;
+            let records = self.incidents.seal_events(
+                ledger,
+                &folded,
+                &caller.actor.id,
+                command_id,
+                at,
+                &events,
+            )?;
             let expected = folded.state.seq;
             let appended = self.store.redact(ledger, expected, command_id, &records, &plan.records);
             if appended.await.map_err(failed)? == Appended::Written {
                 // Catching up does this too, but only if the store can still be read.
                 if let Some(redaction) = records.last() {
-                    self.erase_copies(redaction).await;
+                    self.incidents.erase_copies(redaction).await;
                 }
-                let caught_up = self.catch_up(&incident, &mut folded).await.map(drop);
+                let caught_up = self.incidents.catch_up(&incident, &mut folded).await.map(drop);
                 drop(folded);
-                self.audit_events(Author::of(caller), ledger, &events).await;
+                self.audit.record_events(Author::of(caller), ledger, &events).await;
                 return Ok(Recorded { scope: summarize(&plan), caught_up });
             }
-            self.catch_up(&incident, &mut folded).await?;
-            self.discard_versions(ledger, &folded.state, &versions.copies).await?;
+            self.incidents.catch_up(&incident, &mut folded).await?;
+            self.reports.discard_versions(ledger, &folded.state, &versions.copies).await?;
         }
         Err(write_conflict().into())
     }
@@ -285,7 +280,7 @@ impl Engine {
     ) -> Result<(), ApiError> {
         plans.retain(|ledger, plan| targets.get(ledger) == Some(&plan.target));
         for (ledger, target) in targets {
-            let state = self.state(&ledger).await?;
+            let state = self.incidents.state(&ledger).await?;
             let new = RedactionPlan { target, ..RedactionPlan::default() };
             self.extend_plan(plans.entry(ledger.clone()).or_insert(new), &ledger, &state).await?;
         }

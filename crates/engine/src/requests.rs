@@ -4,5 +4,4 @@
 pub(crate) mod actors;
 pub mod ids;
 pub(crate) mod refusal;
-pub(crate) mod services;
 pub(crate) mod zones;

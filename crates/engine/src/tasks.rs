@@ -41,7 +41,7 @@ use tokio_util::task::task_tracker::TaskTrackerToken;
 
 /// The background work of one server. Cheap to clone.
 #[derive(Clone, Default)]
-pub(crate) struct Tasks(Arc<Inner>);
+pub struct Tasks(Arc<Inner>);
 
 #[derive(Default)]
 struct Inner {
@@ -55,7 +55,7 @@ struct Inner {
 
 /// The limit of [`Tasks::timeout`] passed before the work ended.
 #[derive(Debug)]
-pub(crate) struct TimedOut;
+pub struct TimedOut;
 
 impl Tasks {
     /// Starts a task, which goes on if its handle is dropped. A shutdown does not wait for it, so what

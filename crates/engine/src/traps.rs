@@ -1,49 +1,46 @@
 //! Warns about known traps, and lets an incident add its own.
 
-mod known;
-mod save;
+pub(crate) mod known;
+pub(crate) mod save;
 mod scope;
-mod warn;
+pub(crate) mod warn;
 
-pub(crate) use known::Library;
 pub(crate) use save::check_trap;
 pub(crate) use warn::Candidates;
 
-use crate::Engine;
-use crate::requests::actors::signed_in;
+use crate::caches::Caches;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::incidents::incident_cache::IncidentCache;
 use api::caller::Session;
-use api::error::ApiError;
-use api::traps::{TrapEntry, TrapList, TrapOrigin};
+use api::traps::{TrapEntry, TrapOrigin};
 use known::KnownTrap;
-use ledger::access::authorization::{Act, may};
-use ledger::id::{RetractionId, Slug};
-use ledger::model::command::{Command, EvidenceCommand};
 use ledger::model::state::State;
-use ledger::model::trap::TrapCommand;
+use std::sync::Arc;
+use store::Ledgers;
+use store::blobs::BlobStore;
 
-impl Engine {
-    /// Lists the traps that apply to an incident in `state`, including muted ones.
-    pub async fn list_traps(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<TrapList, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let known = self.load_traps(&ledger, state).await?;
-        let share = Command::Evidence(EvidenceCommand::Trap(TrapCommand::Share {
-            retraction: RetractionId(1),
-            shared: true,
-        }));
-        let may_share = may(state, &signed_in(session)?.actor, Act::Write(&share)).is_ok();
-        Ok(TrapList {
-            traps: known.iter().map(|known| describe(known, session, state)).collect(),
-            can_share: may_share && !state.is_private(),
-        })
+/// Knows the traps, and matches queries against them.
+#[derive(Clone)]
+pub struct Traps {
+    pub store: Arc<dyn Ledgers>,
+    pub bodies: Arc<dyn BlobStore>,
+    pub cache: Handle<IncidentCache>,
+    pub incidents: Handle<IncidentStore>,
+    pub memory: Handle<TrapsMemory>,
+}
+
+pub struct TrapsMemory {
+    library: Arc<known::Library>,
+}
+
+impl TrapsMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self { library: caches.register(known::Library::default()) }
     }
 }
 
-fn describe(known: &KnownTrap, session: &Session, state: &State) -> TrapEntry {
+pub(crate) fn describe(known: &KnownTrap, session: &Session, state: &State) -> TrapEntry {
     let (trap, mut origin) = (&known.trap, known.origin.clone());
     if let TrapOrigin::OtherIncident { slug, .. } = &mut origin {
         slug.take_if(|_| session.only.is_some());

@@ -135,11 +135,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             };
             let appendices = arguments.appendices.unwrap_or_else(Appendix::defaults);
             let engine = build_engine(&storage, &context).await?;
-            let report = engine.build_report(&ledger, &state, profile, &appendices).await;
+            let report = engine.reports.build_report(&ledger, &state, profile, &appendices).await;
             let report = report.map_err(|_| unreadable())?;
             let exporter = arguments.by.as_deref().unwrap_or_default();
-            let content =
-                engine.render_report(&ledger, &state, &report, format, exporter, &head).await;
+            let content = engine
+                .reports
+                .render_report(&ledger, &state, &report, format, exporter, &head)
+                .await;
             let hint = "Check the evidence store, then run the command again.";
             let content = content.map_err(|error| CliError::new(&context, &error, hint))?;
             if let Some(warning) = report.find_export_warning(&state) {

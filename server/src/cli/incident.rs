@@ -3,8 +3,8 @@
 use super::error::CliError;
 use super::storage::StorageOptions;
 use super::token::{explain, open_engine, print_result};
-use api::administration::Administration;
 use api::error::ApiError;
+use api::services::RedactionService;
 use clap::{Args, Subcommand};
 use engine::{Engine, command_line_session};
 use evidence::display::format_size;
@@ -81,7 +81,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
 }
 
 async fn list(engine: &Engine) -> Result<String, CliError> {
-    let incidents = engine.list_stored_incidents(&command_line_session()).await;
+    let incidents = engine.redactor.list_stored_incidents(&command_line_session()).await;
     let incidents = incidents.map_err(|error| explain("could not list the incidents", error))?;
     let width = incidents.iter().map(|one| one.row.slug.0.len()).fold("SLUG".len(), usize::max);
     let mut lines = vec![format!("{:<width$}  VISIBILITY  {:>8}  TITLE", "SLUG", "SIZE")];
@@ -95,20 +95,20 @@ async fn list(engine: &Engine) -> Result<String, CliError> {
 }
 
 async fn recover(engine: &Engine, slug: &Slug, account: &str) -> Result<String, CliError> {
-    let recovered = engine.recover_incident(slug, account).await;
+    let recovered = engine.members.recover_incident(slug, account).await;
     recovered.map_err(|error| explain("could not recover the incident", error))?;
     Ok(format!("{account} coordinates {slug}"))
 }
 
 async fn delete(engine: &Engine, slug: &Slug, confirm: Option<String>) -> Result<String, CliError> {
     let context = "could not delete the incident";
-    let ledger = engine.ledger_at(slug).await.map_err(|error| explain(context, error))?;
+    let ledger = engine.incidents.ledger_at(slug).await.map_err(|error| explain(context, error))?;
     let confirmation = match confirm {
         Some(confirmation) => confirmation,
         None => ask_for_slug(slug)
             .map_err(|error| CliError::new(context, &error, "Give the slug with --confirm."))?,
     };
-    match engine.delete_incident(&command_line_session(), slug, &confirmation).await {
+    match engine.redactor.delete_incident(&command_line_session(), slug, &confirmation).await {
         Ok(()) => Ok(format!("{slug} is deleted; the audit log calls it {ledger}")),
         // The incident may be deleted already, which the refusal says.
         Err(ApiError::Refused { refusal }) if refusal.kind == RefusalKind::Conflict => {

@@ -7,9 +7,9 @@ use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::storage::StorageOptions;
 use crate::demo::{self, DemoError};
-use api::credentials::Credentials;
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, TokenInfo, TokenScope};
+use api::services::MemberService;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use engine::access::auth::Auth;
 use engine::{Engine, Parts, command_line_session};
@@ -113,7 +113,7 @@ struct ListedToken {
     name: String,
 }
 
-/// A token of any kind that [`Engine::revoke_token`] ends.
+/// A token of any kind that [`Members::revoke_token`] ends.
 struct NamedToken {
     id: String,
     name: String,
@@ -177,7 +177,7 @@ async fn choose_clock(storage: &Storage) -> Result<Clock, DemoError> {
 async fn create(engine: &Engine, arguments: Create) -> Result<String, CliError> {
     let explain = |error| explain("could not create the token", error);
     let session = match &arguments.user {
-        Some(name) => engine.impersonate(name).await.map_err(explain)?,
+        Some(name) => engine.access.impersonate(name).await.map_err(explain)?,
         None => command_line_session(),
     };
     if arguments.agent {
@@ -195,7 +195,7 @@ async fn create(engine: &Engine, arguments: Create) -> Result<String, CliError> 
     let defaults = NewToken::new(&arguments.name.unwrap_or_default(), scope);
     let hours = arguments.hours.unwrap_or(defaults.hours);
     let new = NewToken { hours, query_budget: arguments.budget, ..defaults };
-    let issued = engine.create_token(&session, new).await.map_err(explain)?;
+    let issued = engine.members.create_token(&session, new).await.map_err(explain)?;
     eprintln!(
         "Created token {}, valid until {}.",
         issued.info.id,
@@ -208,7 +208,7 @@ async fn list(engine: &Engine, incident: Option<Slug>) -> Result<String, CliErro
     let context = "could not list the tokens";
     let mut tokens = load_tokens(engine, context).await?;
     if let Some(slug) = &incident {
-        engine.ledger_at(slug).await.map_err(|error| explain(context, error))?;
+        engine.incidents.ledger_at(slug).await.map_err(|error| explain(context, error))?;
         tokens.retain(|token| token.scope.incident() == Some(slug));
     }
     let names = engine.auth.names().await.map_err(|error| CliError::from_auth(context, &error))?;
@@ -254,11 +254,11 @@ async fn revoke(engine: &Engine, id_or_name: &str) -> Result<String, CliError> {
     let explain = |error| explain(context, error);
     match (tokens.as_slice(), credentials.as_slice()) {
         ([token], []) => {
-            engine.revoke_token(&session, &token.id).await.map_err(explain)?;
+            engine.members.revoke_token(&session, &token.id).await.map_err(explain)?;
             Ok(format!("{} ({}) is revoked", token.id, token.name))
         }
         ([], [credential]) => {
-            engine.revoke_credential(&session, &credential.id).await.map_err(explain)?;
+            engine.members.revoke_credential(&session, &credential.id).await.map_err(explain)?;
             Ok(format!("{} ({}) is revoked", credential.id, credential.name))
         }
         _ => {

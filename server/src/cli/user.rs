@@ -187,7 +187,7 @@ async fn disable(account: &Account) -> Result<(), CliError> {
         let found = found.map_err(|error| CliError::from_auth(&context, &error.into()))?;
         let actor = found.ok_or_else(|| account.describe_missing())?.actor;
         let engine = build_engine(&storage, &context).await?;
-        engine.disable_account(&actor).await.map_err(|error| explain(&context, error))?;
+        engine.accounts.disable_account(&actor).await.map_err(|error| explain(&context, error))?;
         let entry = Entry::from_command_line(AuditAction::AccountDisabled).target(&actor);
         record(&people, Clock::system().now(), entry).await;
         Ok(())

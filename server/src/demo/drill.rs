@@ -11,6 +11,7 @@ mod remedies;
 use super::cluster::{Cluster, DRILL_APP_LOGS, DRILL_BROKER_LOGS, DRILL_METRICS};
 use api::caller::Session;
 use api::error::ApiError;
+use engine::alerts::Alerts;
 use engine::{Engine, failed};
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
@@ -45,7 +46,7 @@ struct Playing {
 impl Drills {
     /// Continues the latest drill of the data folder, and follows drills until the result is dropped.
     pub async fn start(engine: Engine, cluster: Arc<Cluster>) -> Result<Arc<Self>, ApiError> {
-        let ledger = engine.find_current_drill().await?;
+        let ledger = engine.writer.find_current_drill().await?;
         let playing = Mutex::new(ledger.map(|ledger| Playing { ledger, scenario: None }));
         let drills = Arc::new(Self { engine, cluster, playing });
         drills.follow().await;
@@ -65,11 +66,11 @@ impl Drills {
         let mut playing = self.playing.lock().await;
         if let Some(Playing { ledger, .. }) = &*playing
             && let Some(slug) = self.engine.store.find_slug(ledger).await.map_err(failed)?
-            && can_continue(&*self.engine.state(ledger).await?)
+            && can_continue(&*self.engine.incidents.state(ledger).await?)
         {
             return Ok(slug);
         }
-        self.engine.retire_drills().await?;
+        self.engine.writer.retire_drills().await?;
         let paged_at = alert::find_last_evaluation(self.engine.clock.now().secs());
         let scenario = Drill { paged_at, actions: Vec::new() };
         self.cluster.play(&scenario);
@@ -83,14 +84,16 @@ impl Drills {
         let coordinator = sign_in(engine, COORDINATOR).await?;
 
         let record = DrillRecord::new(Micros::from_secs(scenario.paged_at));
-        let slug =
-            engine.open_drill(&coordinator.caller()?, plan_incident(scenario), &record).await?;
-        let incident = Incident { engine, ledger: engine.ledger_at(&slug).await?, slug };
+        let slug = engine
+            .writer
+            .open_drill(&coordinator.caller()?, plan_incident(scenario), &record)
+            .await?;
+        let incident = Incident { engine, ledger: engine.incidents.ledger_at(&slug).await?, slug };
         alert::notify(&incident, &coordinator, scenario, None).await?;
         colleagues::investigate(&incident, scenario).await?;
         let remedies = remedies::propose(&incident).await?;
         alert::start_first_look(&incident, &coordinator, scenario).await?;
-        engine.record_remedies(&incident.ledger, &remedies).await?;
+        engine.writer.record_remedies(&incident.ledger, &remedies).await?;
         Ok(incident)
     }
 
@@ -107,7 +110,7 @@ impl Drills {
 
     /// Lets the cluster react to the actions on record, and resolves the alert once it has recovered.
     async fn catch_up(&self, playing: &mut Playing) -> Result<(), ApiError> {
-        let state = self.engine.state(&playing.ledger).await?;
+        let state = self.engine.incidents.state(&playing.ledger).await?;
         let scenario = remedies::read_scenario(&state).ok_or(ApiError::Missing)?;
         if playing.scenario.as_ref() != Some(&scenario) {
             self.cluster.play(&scenario);
@@ -163,7 +166,7 @@ fn plan_incident(scenario: &Drill) -> NewIncident {
             stream("Metrics", DRILL_METRICS, colleagues::KAFKA_ON_CALL),
             stream("Publisher logs", DRILL_APP_LOGS, colleagues::DEVELOPER),
             stream("Broker logs", DRILL_BROKER_LOGS, colleagues::OPS_ON_CALL),
-            Engine::plan_alert_stream(),
+            Alerts::plan_alert_stream(),
         ],
         solo: true,
         private: false,
@@ -173,7 +176,7 @@ fn plan_incident(scenario: &Drill) -> NewIncident {
 async fn sign_in(engine: &Engine, person: &str) -> Result<Session, ApiError> {
     let token =
         engine.auth.session_for(&person.into(), engine.clock.now()).await.map_err(failed)?;
-    let session = engine.authenticate(Some(&token)).await;
+    let session = engine.access.authenticate(Some(&token)).await;
     // No browser has the token, so it must not stay among the account's sessions.
     engine.auth.end_session(&token).await.map_err(failed)?;
     session

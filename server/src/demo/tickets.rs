@@ -1,9 +1,9 @@
 //! The ticket shop's incident, which visitors find unsolved. Its sources show the third minute after the page.
 
 use super::{DemoError, ReplayedIncident, Script, replay_scripts};
-use api::alerts::Alerts;
 use api::error::ApiError;
 use api::records::UNSOLVED_DEMO_SLUG;
+use api::services::AlertService;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::Response;
@@ -58,11 +58,11 @@ async fn deliver_alert(engine: &Engine) -> Result<(), ApiError> {
     if engine.store.find_ledger(&slug()).await.map_err(failed)? != Some(ledger()) {
         return Ok(());
     }
-    let state = engine.state(&ledger()).await?;
+    let state = engine.incidents.state(&ledger()).await?;
     let Some(incident) = state.incident.as_ref().filter(|_| state.alert().is_none()) else {
         return Ok(());
     };
     let token = engine.auth.session_for(&incident.coordinator, engine.clock.now()).await;
-    let session = engine.authenticate(Some(&token.map_err(failed)?)).await?;
-    engine.start_from_alert(&session, &slug(), ALERT.to_owned(), true).await
+    let session = engine.access.authenticate(Some(&token.map_err(failed)?)).await?;
+    engine.alerts.start_from_alert(&session, &slug(), ALERT.to_owned(), true).await
 }

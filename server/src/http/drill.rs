@@ -4,10 +4,9 @@ use super::evidence::error_response;
 use super::guard::SESSION_COOKIE;
 use super::sso::set_cookie;
 use crate::demo::drill::Drills;
-use api::administration::Administration;
 use api::backend::find_user_agent;
 use api::error::ApiError;
-use api::services::Authentication;
+use api::services::AccountService;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Redirect, Response};
@@ -31,8 +30,8 @@ pub(super) async fn enter(
 ) -> Response {
     let enter = async {
         let drills = drills.ok_or(ApiError::Missing)?;
-        let token = engine.sign_in_as_demo_user(&person).await?;
-        engine.label_session(&token, find_user_agent(&headers)).await;
+        let token = engine.accounts.sign_in_as_demo_user(&person).await?;
+        engine.accounts.label_session(&token, find_user_agent(&headers)).await;
         let slug = drills.enter().await?;
         let cookie = set_cookie(&engine, &format!("{SESSION_COOKIE}={token}"), "/");
         Ok::<_, ApiError>((cookie, Redirect::to(&format!("/i/{slug}"))).into_response())

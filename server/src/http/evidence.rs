@@ -9,7 +9,7 @@ use axum::body::{Body, Bytes};
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use engine::exports::drawing::{to_standalone_svg, to_themed_svg};
+use engine::renderer::{to_standalone_svg, to_themed_svg};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::model::refusal::RefusalKind;
@@ -22,7 +22,8 @@ pub async fn raw(
     Path((slug, id)): Path<(Slug, EvidenceId)>,
 ) -> Response {
     let found = async {
-        let (declared_type, mut chunks) = state.engine.download_raw(&session, &slug, id).await?;
+        let (declared_type, mut chunks) =
+            state.engine.reports.download_raw(&session, &slug, id).await?;
         let first = chunks.try_next().await.map_err(engine::failed)?.unwrap_or_default();
         let media_type = engine::detect_image_type(&first)
             .filter(|detected| *detected == declared_type)
@@ -51,7 +52,7 @@ pub async fn chart(
     Path((slug, id)): Path<(Slug, AnyId)>,
     Query(request): Query<ChartRequest>,
 ) -> Response {
-    let result = state.engine.chart_option(&session, &slug, id, &request).await;
+    let result = state.engine.charts.chart_option(&session, &slug, id, &request).await;
     respond(result.map(option_response))
 }
 
@@ -79,11 +80,11 @@ pub(crate) async fn drawing(
     Query(Size { spark }): Query<Size>,
 ) -> Response {
     let result = if spark {
-        state.engine.draw_sparkline(&session, &slug, id).await
+        state.engine.charts.draw_sparkline(&session, &slug, id).await
     } else if request.document && !request.alone && !request.file {
-        state.engine.draw_document_chart(&session, &slug, id, internal).await
+        state.engine.charts.draw_document_chart(&session, &slug, id, internal).await
     } else {
-        state.engine.chart_svg(&session, &slug, id, &request).await
+        state.engine.charts.chart_svg(&session, &slug, id, &request).await
     };
     respond(result.map(|svg| svg_response(&svg, request.file.then(|| format!("{slug}-{id}")))))
 }
@@ -94,7 +95,7 @@ pub async fn table(
     Extension(session): Extension<Session>,
     Path((slug, id)): Path<(Slug, EvidenceId)>,
 ) -> Response {
-    let result = state.engine.download_csv(&session, &slug, id).await;
+    let result = state.engine.charts.download_csv(&session, &slug, id).await;
     respond(result.map(|file| csv_response(&format!("{slug}-{id}"), stream_download(file))))
 }
 
@@ -105,7 +106,7 @@ pub(crate) async fn leadership_chart(
     Path(slug): Path<Slug>,
     Query(request): Query<LeadershipChartRequest>,
 ) -> Response {
-    let result = state.engine.leadership_option(&session, &slug, &request).await;
+    let result = state.engine.charts.leadership_option(&session, &slug, &request).await;
     respond(result.map(option_response))
 }
 
@@ -116,7 +117,7 @@ pub(crate) async fn leadership_drawing(
     Path(slug): Path<Slug>,
     Query(request): Query<LeadershipChartRequest>,
 ) -> Response {
-    let result = state.engine.leadership_svg(&session, &slug, &request).await;
+    let result = state.engine.charts.leadership_svg(&session, &slug, &request).await;
     respond(
         result.map(|svg| svg_response(&svg, request.file.then(|| format!("{slug}-leadership")))),
     )
@@ -129,7 +130,7 @@ pub(crate) async fn leadership_table(
     Path(slug): Path<Slug>,
     Query(request): Query<LeadershipChartRequest>,
 ) -> Response {
-    let result = state.engine.leadership_csv(&session, &slug, &request).await;
+    let result = state.engine.charts.leadership_csv(&session, &slug, &request).await;
     respond(result.map(|file| csv_response(&format!("{slug}-leadership"), file)))
 }
 

@@ -152,11 +152,11 @@ async fn download(
         if let Err(error) = params.require_whole("the bundle") {
             return error_response(&error);
         }
-        let body = state.engine.download_bundle(&session, &slug).await.map(stream_download);
+        let body = state.engine.reports.download_bundle(&session, &slug).await.map(stream_download);
         return attach(&format!("{slug}.{extension}"), media_type, body);
     };
     let request = params.to_request(document_format);
-    match state.engine.export_post_mortem_file(&session, &slug, &request).await {
+    match state.engine.reports.export_post_mortem_file(&session, &slug, &request).await {
         Ok(file) => {
             let warning = file.warning.map(|warning| [(ExportedFile::WARNING_HEADER, warning)]);
             let name = format!("{}.{extension}", file.name);
@@ -175,7 +175,7 @@ pub(super) async fn findings(
     if let Err(error) = params.require_whole("a findings file") {
         return error_response(&error);
     }
-    let body = state.engine.export_findings(&session, &slug, &stream).await.map(Body::from);
+    let body = state.engine.reports.export_findings(&session, &slug, &stream).await.map(Body::from);
     attach(&format!("{slug}-{stream}-findings.md"), Format::Md.media_type(), body)
 }
 
@@ -185,7 +185,12 @@ pub(super) async fn alerting_rules(
     Path(slug): Path<Slug>,
     Query(selection): Query<RunSelection>,
 ) -> Response {
-    let body = state.engine.export_alerting_rules(&session, &slug, selection).await.map(Body::from);
+    let body = state
+        .engine
+        .analyses
+        .export_alerting_rules(&session, &slug, selection)
+        .await
+        .map(Body::from);
     attach("inquest-rules.yml", "application/yaml", body)
 }
 

@@ -11,7 +11,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
-use engine::Engine;
+use engine::access::Access;
 
 /// The name of the session cookie; `app` sets it on signing in.
 pub(super) const SESSION_COOKIE: &str = "inquest";
@@ -24,7 +24,7 @@ pub(crate) async fn guard(
     mut request: Request<Body>,
     next: Next,
 ) -> Response {
-    if let Some(Err(error)) = bearer_token(request.headers()).map(Engine::reject_alert_token) {
+    if let Some(Err(error)) = bearer_token(request.headers()).map(Access::reject_alert_token) {
         return error_response(&error);
     }
     let writes = !matches!(*request.method(), Method::GET | Method::HEAD);
@@ -36,7 +36,7 @@ pub(crate) async fn guard(
         return (StatusCode::FORBIDDEN, "This request came from another site. Behind a proxy, set `public_url` to the URL you opened.\n")
             .into_response();
     }
-    let session = match state.engine.authenticate(session_token(request.headers())).await {
+    let session = match state.engine.access.authenticate(session_token(request.headers())).await {
         Ok(session) => Session {
             zone: find_cookie(request.headers(), ZONE_COOKIE).map(str::to_owned),
             ..session

@@ -41,9 +41,11 @@ pub async fn help(
     };
     let items = match (request, params.index.trim()) {
         (CompletionRequest::Fields, index) if !index.is_empty() => {
-            state.engine.list_fields(&session, &slug, &stream, index).await
+            state.engine.queries.list_fields(&session, &slug, &stream, index).await
         }
-        (request, _) => state.engine.list_completions(&session, &slug, &stream, request).await,
+        (request, _) => {
+            state.engine.queries.list_completions(&session, &slug, &stream, request).await
+        }
     };
     match items {
         // The editor's PromQL mode expects a map for metadata, and otherwise a list of names.

@@ -44,7 +44,7 @@ pub async fn state(
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
 ) -> Response {
-    match state.engine.authorize_read(&session, &slug).await {
+    match state.engine.access.authorize_read(&session, &slug).await {
         Ok((_, incident, names)) => Json(Snapshot {
             seq: incident.seq,
             build: &state.engine.build,
@@ -68,7 +68,7 @@ pub(crate) async fn follow(
     Query(after): Query<ResumeParams>,
     headers: HeaderMap,
 ) -> Response {
-    let subscription = match state.engine.subscribe(session_token(&headers), &slug).await {
+    let subscription = match state.engine.reader.subscribe(session_token(&headers), &slug).await {
         Ok(subscription) => subscription,
         Err(error) => return error_response(&error),
     };

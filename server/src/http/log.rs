@@ -33,7 +33,7 @@ pub(crate) async fn chunk(
 ) -> Response {
     let engine = &state.engine;
     let is_same_build = chunk.build.as_ref().is_none_or(|build| *build == engine.build);
-    match engine.read_log(&session, &slug, chunk.epoch, chunk.after, CHUNK_EVENTS).await {
+    match engine.reports.read_log(&session, &slug, chunk.epoch, chunk.after, CHUNK_EVENTS).await {
         Ok(Some(entries)) if is_same_build => {
             // A full chunk never changes, but the last one still grows.
             let cache_control = if entries.len() == CHUNK_EVENTS as usize { "private, max-age=3600" } else { "private, no-store" };

@@ -88,7 +88,7 @@ pub(crate) async fn healthy() -> &'static str {
 /// only reported: it affects all servers alike, and the record can still be read and written.
 pub(crate) async fn ready(State(state): State<AppState>) -> Response {
     let bucket = tokio::time::timeout(BUCKET_WAIT, state.engine.bodies.check_bucket());
-    let (checked, bucket) = tokio::join!(state.engine.check_ready(), bucket);
+    let (checked, bucket) = tokio::join!(state.engine.incidents.check_ready(), bucket);
     match checked {
         Ok(()) if matches!(bucket, Ok(None | Some(Ok(())))) => "ready\n".into_response(),
         Ok(()) => "degraded: the evidence store is unavailable or slow\n".into_response(),
@@ -100,11 +100,11 @@ pub(crate) async fn ready(State(state): State<AppState>) -> Response {
 
 pub async fn metrics(State(state): State<AppState>) -> Response {
     let metrics = &state.figures.0;
-    let (readers, bytes) = state.engine.cache_metrics();
+    let (readers, bytes) = state.engine.incidents.cache_metrics();
     let count = |number: usize| i64::try_from(number).unwrap_or(i64::MAX);
     metrics.live_readers.set(count(readers));
     metrics.cached_bytes.set(count(bytes));
-    metrics.open_runs.set(count(state.engine.open_runs()));
+    metrics.open_runs.set(count(state.engine.queries.open_runs()));
     let dependencies = dependencies::collect(&state.engine).await;
     let mut text = String::new();
     match encode_registry(&mut text, &metrics.registry)

@@ -111,7 +111,7 @@ pub(crate) fn build_router(
     let context = move || {
         provide_context(sections.clone());
         provide_context(tickets.clone());
-        provide_context(engine.to_services());
+        provide_context(engine.services.clone());
         provide_context(parts.clone());
     };
     let pages = list_pages(context.clone());

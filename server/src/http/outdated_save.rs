@@ -4,7 +4,7 @@
 use super::FORM_BYTES;
 use api::caller::Session;
 use api::error::ApiError;
-use api::services::Snapshots;
+use api::services::IncidentService;
 use axum::Json;
 use axum::body::{Body, to_bytes};
 use axum::extract::{Request, State};
@@ -62,7 +62,7 @@ async fn has_missed_redaction(engine: &Engine, parts: &Parts, input: &[u8]) -> O
     };
     let (seen, slug): (usize, _) = (find(REDACTIONS)?.parse().ok()?, Slug(find("slug")?));
     let snapshot =
-        engine.load_snapshot(parts.extensions.get::<Session>()?, &slug, None).await.ok()?;
+        engine.reader.load_snapshot(parts.extensions.get::<Session>()?, &slug, None).await.ok()?;
     Some(snapshot.state.redactions.len() > seen)
 }
 

@@ -6,10 +6,9 @@
 use super::evidence::error_response;
 use super::guard::{SESSION_COOKIE, encode, session_token};
 use crate::oidc::{Proof, Provider};
-use api::administration::Administration;
 use api::backend::{find_cookie, find_user_agent};
 use api::error::ApiError;
-use api::services::Services;
+use api::services::AccountService;
 use api::sign_in::{SSO_PATH, SsoFailure, to_local_path};
 use axum::Extension;
 use axum::extract::{Query, State};
@@ -129,8 +128,8 @@ async fn open_session(
     let code = read_code(params)?;
     let link_to = find_account_to_link(engine, &attempt.params, headers).await?;
     let user = provider.finish(code, attempt.proof).await?;
-    let token = engine.sign_in_with_provider(&user, link_to).await?;
-    engine.label_session(&token, find_user_agent(headers)).await;
+    let token = engine.accounts.sign_in_with_provider(&user, link_to).await?;
+    engine.accounts.label_session(&token, find_user_agent(headers)).await;
     Ok(token)
 }
 
@@ -154,7 +153,7 @@ async fn find_account_to_link(
 ) -> Result<Option<ActorId>, SsoRefusal> {
     let Some(id) = &params.link else { return Ok(None) };
     let cookie = session_token(headers).unwrap_or_default();
-    engine.auth.authorize_linking(cookie, id, engine.now()).await.map(Some)
+    engine.auth.authorize_linking(cookie, id, engine.clock.now()).await.map(Some)
 }
 
 /// Drops the query string of a long path, or else the whole path.
@@ -165,7 +164,7 @@ fn shorten(next: &str) -> &str {
 
 async fn refuse(engine: &Engine, refusal: SsoRefusal, next: &str) -> Response {
     let SsoRefusal { failure, account } = refusal;
-    engine.audit(Entry::failed_sign_in(account, failure.reason)).await;
+    engine.audit.record(Entry::failed_sign_in(account, failure.reason)).await;
     let remember = ACCOUNT_REFUSALS.contains(&failure);
     let cookie = remember.then(|| set_cookie(engine, &format!("{REFUSED_COOKIE}=1"), SSO_PATH));
     let page = format!("/sign-in?error={}&next={}", failure.code, encode(next));
@@ -177,7 +176,7 @@ pub(super) fn set_cookie(
     cookie: &str,
     path: &str,
 ) -> AppendHeaders<[(HeaderName, String); 1]> {
-    let secure = if engine.uses_https() { "; Secure" } else { "" };
+    let secure = if engine.accounts.uses_https() { "; Secure" } else { "" };
     let value = format!("{cookie}; Path={path}; HttpOnly; SameSite=Lax{secure}");
     AppendHeaders([(header::SET_COOKIE, value)])
 }

@@ -8,7 +8,7 @@ use axum::Extension;
 use axum::extract::{Path, Query, State};
 use axum::response::Response;
 use engine::exports::csv::{escape_formula, write_rows};
-use engine::exports::drawing::add_caption;
+use engine::renderer::add_caption;
 use ledger::id::Slug;
 use ledger::timeline::Revision;
 use ledger::view::timeline::{TimelineParams, TimelineRow, draw_standalone, entries};
@@ -25,8 +25,8 @@ pub(crate) async fn as_csv(
     Query(query): QueryPairs,
 ) -> Response {
     let result = async {
-        let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
-        state.engine.audit_export(&session, &slug, "Timeline table").await?;
+        let (_, incident, names) = state.engine.access.authorize_read(&session, &slug).await?;
+        state.engine.audit.record_export(&session, &slug, "Timeline table").await?;
         let rows =
             entries(&incident, &names, TimelineParams::read(|name| query.get(name).cloned()));
         let header = [
@@ -88,8 +88,8 @@ pub(crate) async fn as_svg(
     Query(query): QueryPairs,
 ) -> Response {
     let result = async {
-        let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
-        state.engine.audit_export(&session, &slug, "Timeline chart").await?;
+        let (_, incident, names) = state.engine.access.authorize_read(&session, &slug).await?;
+        state.engine.audit.record_export(&session, &slug, "Timeline chart").await?;
         let (window, drawing) = draw_standalone(
             &incident,
             &names,

@@ -80,7 +80,7 @@ pub async fn upload(
     let chunks =
         body.into_data_stream().map_ok(Vec::<u8>::from).map_err(std::io::Error::other).boxed();
     let token = params.token.as_deref().or(bearer_token(&headers));
-    match state.engine.upload(&session, token, &slug, upload, chunks).await {
+    match state.engine.files.upload(&session, token, &slug, upload, chunks).await {
         Ok(UploadReceipt { evidence, import_summary }) => {
             let summary = import_summary.map_or_else(String::new, |summary| format!("{summary}\n"));
             (

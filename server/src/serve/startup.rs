@@ -76,17 +76,19 @@ impl Settings {
         let playbooks = self.load_playbooks()?;
         let traps = self.load_traps()?;
         let engine = Engine::with_coordination(parts, Coordination::join(storage).await?);
-        engine.set_playbooks(playbooks);
-        engine.add_traps(traps);
-        engine.set_custom_entries(self.custom_entries.clone());
-        engine.set_declared_scopes(self.declared_scopes.clone());
+        engine.analyzer.set_playbooks(playbooks);
+        engine.traps.add_traps(traps);
+        engine.queries.set_custom_entries(self.custom_entries.clone());
+        engine.analyses.set_declared_scopes(self.declared_scopes.clone());
         if let Some(limit) = self.max_file_mib {
-            engine.set_max_file_mib(limit);
+            engine.files.set_max_file_mib(limit);
         }
-        engine.record_start(&self.config.digest).await.map_err(|error| StoreError::Folder {
-            attempted: "record the server start in",
-            path: self.location.to_string().into(),
-            source: io::Error::other(error),
+        engine.audit.record_start(&self.config.digest).await.map_err(|error| {
+            StoreError::Folder {
+                attempted: "record the server start in",
+                path: self.location.to_string().into(),
+                source: io::Error::other(error),
+            }
         })?;
         if self.demo {
             crate::demo::prepare(&engine).await.map_err(ServeError::Demo)?;
@@ -196,7 +198,7 @@ pub(crate) fn load_declared_scopes(path: &Path) -> Result<DeclaredScopes, Config
 pub(super) async fn announce(engine: &Engine, address: SocketAddr, location: &Location) {
     // Scripts parse this line to find the port.
     println!("listening on http://{address}, data in {location}");
-    match engine.create_setup_link().await {
+    match engine.accounts.create_setup_link().await {
         // A script may close the pipe after the first line, which would make `println!` panic.
         Ok(Some(link)) => drop(writeln!(
             io::stdout(),

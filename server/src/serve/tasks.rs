@@ -34,7 +34,7 @@ impl Tasks {
     /// Lets queries and notifications finish, then leaves the rest to the other servers.
     pub async fn stop(mut self) {
         self.engine.sources.drain(DRAIN_TIMEOUT).await;
-        self.engine.wait_for_runs(DRAIN_TIMEOUT).await;
+        self.engine.queries.wait_for_runs(DRAIN_TIMEOUT).await;
         if let Some(notifier) = &mut self.notifier
             && tokio::time::timeout(NOTIFY_TIMEOUT, &mut *notifier).await.is_err()
         {
@@ -42,7 +42,7 @@ impl Tasks {
             tracing::warn!("some webhook notifications were not delivered by this server");
         }
         self.loops.stop().await;
-        if let Err(error) = self.engine.coordination().leave().await {
+        if let Err(error) = self.engine.coordination.leave().await {
             tracing::warn!(%error, "the other servers will take over after a delay");
         }
     }

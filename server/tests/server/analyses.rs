@@ -6,7 +6,6 @@ use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest, ResultTabl
 use api::caller::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, RunStarted, TokenScope};
-use api::services::Commands;
 use async_trait::async_trait;
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
@@ -123,10 +122,10 @@ impl Fixture {
         store::tls::install_provider();
         let folder = tempfile::tempdir().unwrap();
         let engine = start_engine(&folder).await;
-        engine.register_analysis(Arc::new(TargetsDown("targets_down"))).unwrap();
+        engine.analyzer.register_analysis(Arc::new(TargetsDown("targets_down"))).unwrap();
         let ada = NewPerson { name: "Ada", admin: true, agent: false };
         engine.auth.add_without_password(&"ada".into(), ada, engine.clock.now()).await.unwrap();
-        let session = engine.impersonate("Ada").await.unwrap();
+        let session = engine.access.impersonate("Ada").await.unwrap();
         let (source, owner) = (Some("main".into()), Some("ada".into()));
         let incident = Command::Incident(IncidentCommand::Open(NewIncident {
             title: "Errors".into(),
@@ -138,7 +137,7 @@ impl Fixture {
             solo: true,
             private: false,
         }));
-        let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
+        let slug = engine.writer.create_incident(&session, ids::command(), incident).await.unwrap();
         let (stop, stopped) = watch::channel(false);
         let url = serve(server::http::router(engine.clone(), stopped)).await;
         let client = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
@@ -155,7 +154,12 @@ impl Fixture {
     }
 
     async fn create_token(&self, scope: TokenScope) -> String {
-        self.engine.create_token(&self.session, NewToken::new("Robot", scope)).await.unwrap().secret
+        self.engine
+            .members
+            .create_token(&self.session, NewToken::new("Robot", scope))
+            .await
+            .unwrap()
+            .secret
     }
 }
 
@@ -200,10 +204,10 @@ async fn its_page_runs_the_queries_and_shows_the_result() {
     );
     let submit = fixture.post("/rpc/run-analysis", "application/x-www-form-urlencoded", fields);
     read_text(submit.header("cookie", &cookie), StatusCode::OK).await;
-    let ledger = engine.ledger_at(slug).await.unwrap();
+    let ledger = engine.incidents.ledger_at(slug).await.unwrap();
     let has_answer = |state: &State| state.evidence.values().any(|one| query_of(one).is_some());
     let deadline = tokio::time::sleep(TIMEOUT);
-    engine.wait_until(&ledger, &has_answer, deadline).await.unwrap();
+    engine.incidents.wait_until(&ledger, &has_answer, deadline).await.unwrap();
 
     let html = read_text(load(&format!("{page}?label=zone")), StatusCode::OK).await;
     let citation = format!("href=\"/i/{slug}/E-1\"");
@@ -245,9 +249,15 @@ async fn rest_runs_it_and_documents_it() {
     assert_eq!(refused["detail"], "`job` applies only to `targets_down`");
     let collected = read_json(run("targets_down"), StatusCode::OK).await;
     assert_eq!(collected["hint"], "Call analyze_targets_down.");
-    let ledger = fixture.engine.ledger_at(&fixture.slug).await.unwrap();
-    let link =
-        fixture.engine.state(&ledger).await.unwrap().find_analysis_run(EvidenceId(1)).cloned();
+    let ledger = fixture.engine.incidents.ledger_at(&fixture.slug).await.unwrap();
+    let link = fixture
+        .engine
+        .incidents
+        .state(&ledger)
+        .await
+        .unwrap()
+        .find_analysis_run(EvidenceId(1))
+        .cloned();
     assert_eq!(link, Some(AnalysisRun::new("targets_down", EvidenceId(1), "up")));
 
     let analyze = fixture.get(&format!("{base}/targets-down?label=zone")).bearer_auth(&token);

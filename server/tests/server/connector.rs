@@ -4,7 +4,6 @@ mod view;
 
 use api::caller::Session;
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
-use api::services::{Commands, Redactions};
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
 use engine::{Engine, Parts};
@@ -107,9 +106,13 @@ impl Site {
     async fn redact(&self, text: &str) {
         let Self { engine, session, slug, .. } = self;
         let form = RedactForm { text: text.into(), evidence: None, why: "Private.".into() };
-        let listed =
-            engine.preview_redaction(session, slug, form.clone()).await.unwrap().summarize();
-        engine.apply_redaction(session, slug, ids::command(), form, listed).await.unwrap();
+        let listed = engine
+            .redactor
+            .preview_redaction(session, slug, form.clone())
+            .await
+            .unwrap()
+            .summarize();
+        engine.redactor.apply_redaction(session, slug, ids::command(), form, listed).await.unwrap();
     }
 
     async fn start_with(kind: &str) -> Self {
@@ -132,7 +135,7 @@ impl Site {
         let ada = NewPerson { name: "Ada", admin: true, agent: false };
         engine.auth.add_without_password(&"Ada".into(), ada, clock.now()).await.unwrap();
         let secret = engine.auth.session_for(&"Ada".into(), clock.now()).await.unwrap();
-        let session = engine.impersonate("Ada").await.unwrap();
+        let session = engine.access.impersonate("Ada").await.unwrap();
         let stream =
             |name: &str, owner| NewStream { name: name.into(), source: Some("team".into()), owner };
         let incident = Command::Incident(IncidentCommand::Open(NewIncident {
@@ -145,11 +148,11 @@ impl Site {
             solo: true,
             private: false,
         }));
-        let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
+        let slug = engine.writer.create_incident(&session, ids::command(), incident).await.unwrap();
         let role = AgentRole::Investigator { stream: "agents".into() };
         let scope = TokenScope::Agent { incident: slug.clone(), role };
         let new = NewToken { name: "Robot".into(), scope, hours: 1, query_budget: 10 };
-        let token = engine.create_token(&session, new).await.unwrap().secret;
+        let token = engine.members.create_token(&session, new).await.unwrap().secret;
         let (stop, stopped) = watch::channel(false);
         let router = server::http::router(engine.clone(), stopped);
         tokio::spawn(axum::serve(listener, router).into_future());
@@ -211,7 +214,7 @@ async fn the_stream_page_builds_its_form_from_the_descriptor_and_runs_it() {
         .header("cookie", &site.cookie)
         .header("content-type", "application/x-www-form-urlencoded");
     read_success(request.body(form)).await;
-    site.engine.wait_for_runs(std::time::Duration::from_secs(60)).await;
+    site.engine.queries.wait_for_runs(std::time::Duration::from_secs(60)).await;
     let result = site.open("E-1").await;
     assert_contains(&result, &["ops: disk replaced"]);
     assert!(!result.contains("disk mocked") && !result.contains("ES|QL"), "{result}");

@@ -2,7 +2,6 @@
 
 use api::caller::Session;
 use api::records::Me;
-use api::services::Effects;
 use engine::access::auth::Auth;
 use engine::{Engine, Parts};
 use evidence::query::{Query, QuerySpec};
@@ -299,6 +298,7 @@ async fn the_experiment_page_summarizes_the_changes() {
     for line in &page.beside[..2] {
         summaries.push(
             engine
+                .analyses
                 .describe_change(
                     &session,
                     &Slug("lock-convoy".into()),

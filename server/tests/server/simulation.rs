@@ -60,9 +60,9 @@ impl Simulation {
         let engine = &server.engine;
         let ada = NewPerson { name: "Ada", admin: true, agent: false };
         engine.auth.add_without_password(&"ada".into(), ada, now).await.unwrap();
-        let session = engine.impersonate("Ada").await.unwrap();
+        let session = engine.access.impersonate("Ada").await.unwrap();
         let token = NewToken::new("Alerts", TokenScope::Personal);
-        let token = engine.create_token(&session, token).await.unwrap().secret;
+        let token = engine.members.create_token(&session, token).await.unwrap().secret;
         let client = reqwest::Client::builder().no_proxy().timeout(HANG_LIMIT).build().unwrap();
         Self { link, server, client, token, folder }
     }
@@ -113,7 +113,11 @@ impl Simulation {
     /// Replays the record. Unlike a viewer's request, this does not remind the server of the incident.
     pub async fn read_record(&self, incident: &Slug) -> State {
         let engine = &self.server.engine;
-        engine.state_after(&engine.ledger_at(incident).await.unwrap(), u64::MAX).await.unwrap()
+        engine
+            .incidents
+            .state_after(&engine.incidents.ledger_at(incident).await.unwrap(), u64::MAX)
+            .await
+            .unwrap()
     }
 }
 

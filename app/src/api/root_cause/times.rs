@@ -61,7 +61,7 @@ pub(super) async fn find_commit_time(
         (state.evidence.get(&id)?.view_name() == Some(CODE)).then_some(id)
     })?;
     let (backend, session) = request_context().await.ok()?;
-    let result = backend.load_result(&session, slug, code).await.ok()?;
+    let result = backend.queries.load_result(&session, slug, code).await.ok()?;
     let ResultContent::Lines { mut lines, .. } = result.holds else { return None };
     lines.retain(|line| LineKind::of(line) == LineKind::Commit);
     let is_cited = |index: u32| {

@@ -153,7 +153,7 @@ async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, 
         return Ok(leads.map(|leads| leads.view.events).unwrap_or_default());
     }
     let (backend, session) = request_context().await?;
-    let report = backend.alerts().report_alert(&session, slug, state).await?;
+    let report = backend.alerts.report_alert(&session, slug, state).await?;
     let leads = report.and_then(|report| report.leads);
     Ok(leads.map(|leads| leads.view.events).unwrap_or_default())
 }

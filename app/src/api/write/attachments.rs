@@ -78,6 +78,7 @@ pub async fn add_dated_paste(
         question: parse_id(&question)?,
     });
     backend
+        .files
         .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
         .await
 }

@@ -117,7 +117,7 @@ pub async fn run_query(
         control_of,
         expects,
     };
-    backend.run_query(&session, &slug, command_id, form).await
+    backend.queries.run_query(&session, &slug, command_id, form).await
 }
 
 /// Cancels a queued or running query.
@@ -128,5 +128,5 @@ pub async fn cancel_query(
     evidence: EvidenceId,
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.cancel_query(&session, &slug, command_id, evidence).await
+    backend.queries.cancel_query(&session, &slug, command_id, evidence).await
 }

@@ -18,17 +18,17 @@ use ledger::rules::shows_kafka_views;
 
 /// Shows the newest reading.
 pub(crate) async fn draw_leaders_card(
-    backend: &dyn Services,
+    backend: &Services,
     session: &Session,
     slug: &Slug,
     state: &State,
     at: Option<Micros>,
 ) -> LeadersCard {
-    let is_followed = at.is_none() && backend.follows_kafka(state);
+    let is_followed = at.is_none() && backend.kafka.follows_kafka(state);
     let mut card = LeadersCard { is_followed, ..LeadersCard::default() };
     // The rest of the overview must load even if this fails, and the next poll tries again.
     if (is_followed || shows_kafka_views(state))
-        && let Ok(Some(leaders)) = backend.read_leaders(session, slug, state, at).await
+        && let Ok(Some(leaders)) = backend.kafka.read_leaders(session, slug, state, at).await
     {
         let leadership = Leadership::load(backend, &leaders, LeadersLayout::Card).await;
         card.html = draw(state, &leadership);

@@ -41,7 +41,7 @@ struct HistoryAxis {
 }
 
 pub(super) async fn draw_graphs(
-    backend: &dyn Services,
+    backend: &Services,
     screen: &Screen<'_>,
     lanes: &ShownLanes,
 ) -> Html {

@@ -1,15 +1,18 @@
-//! Calculates with stored evidence.
+//! Calculates with stored evidence, and checks the numbers of a text against it.
 
 use crate::calculations::{Catalog, NewCalculation};
 use crate::caller::Session;
 use crate::error::ApiError;
+use crate::numbers::{Claim, TracedNumber};
 use crate::records::RunStarted;
 use crate::tally::{NewTally, Tally};
 use async_trait::async_trait;
 use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::model::state::State;
+use ledger::post_mortem::NumberPoints;
 
 #[async_trait]
-pub trait Calculations {
+pub trait CalculationService: Send + Sync {
     /// Records the result as evidence. A calculation that fails records nothing.
     async fn calculate(
         &self,
@@ -18,6 +21,7 @@ pub trait Calculations {
         command_id: &CommandId,
         calculation: NewCalculation,
     ) -> Result<EvidenceId, ApiError>;
+
     /// Describes evidence as tables, after waiting for queries that are still running.
     async fn describe_tables(
         &self,
@@ -25,6 +29,7 @@ pub trait Calculations {
         slug: &Slug,
         evidence: &[EvidenceId],
     ) -> Result<Catalog, ApiError>;
+
     /// Queues a search again for all its lines, or as many as the source's policy allows. `None` if
     /// it has no more.
     async fn fetch_all_lines(
@@ -34,6 +39,7 @@ pub trait Calculations {
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<Option<RunStarted>, ApiError>;
+
     /// Compares a result over time with the incident's episodes, and records that as evidence.
     async fn compare_with_episodes(
         &self,
@@ -42,6 +48,7 @@ pub trait Calculations {
         command_id: &CommandId,
         request: NewTally,
     ) -> Result<EvidenceId, ApiError>;
+
     /// Reads such a comparison. `Missing` after a redaction.
     async fn read_tally(
         &self,
@@ -49,4 +56,21 @@ pub trait Calculations {
         slug: &Slug,
         evidence: EvidenceId,
     ) -> Result<Tally, ApiError>;
+
+    /// Returns the measurements of each claim, in reading order. Records nothing.
+    async fn trace_numbers(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        claims: &[Claim],
+    ) -> Result<Vec<Vec<TracedNumber>>, ApiError>;
+
+    /// The numbers in `state` that are open points of the post-mortem, and the texts that could not
+    /// be checked in time.
+    async fn list_number_points(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<NumberPoints, ApiError>;
 }

@@ -1,17 +1,22 @@
-//! Sends queries to sources.
+//! Sends queries to sources, and reads their stored results and warnings.
 
 use crate::caller::Session;
 use crate::error::ApiError;
+use crate::explore::{Exploration, ExploreRequest, LogQuery, Task};
 use crate::metrics::{MetricListing, MetricSearch};
-use crate::records::{ParsedPaste, RunForm, RunStarted};
-use crate::results::BaselineWindow;
+use crate::records::{ParsedPaste, ResultView, RunForm, RunStarted, SourceStatus};
+use crate::restrictions::SourceRestriction;
+use crate::results::{BaselineWindow, ComparisonView, HistogramView};
 use crate::tools::{ToolForm, TypedArgument};
+use crate::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use evidence::query::Query;
-use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+use ledger::id::{CommandId, EvidenceId, QuestionId, RetractionId, Slug, StreamKey};
+use ledger::model::command::CommandResult;
+use ledger::model::state::State;
 
 #[async_trait]
-pub trait Queries {
+pub trait QueryService: Send + Sync {
     /// Queues a query.
     async fn run_query(
         &self,
@@ -20,6 +25,7 @@ pub trait Queries {
         command_id: CommandId,
         form: RunForm,
     ) -> Result<RunStarted, ApiError>;
+
     /// Cancels a queued or running query.
     async fn cancel_query(
         &self,
@@ -28,6 +34,7 @@ pub trait Queries {
         command_id: CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError>;
+
     /// Queues the query of a result over another window.
     async fn run_baseline(
         &self,
@@ -37,6 +44,7 @@ pub trait Queries {
         evidence: EvidenceId,
         window: &BaselineWindow,
     ) -> Result<RunStarted, ApiError>;
+
     /// Runs the probes that explain an empty result, and records the diagnosis.
     async fn diagnose_empty(
         &self,
@@ -45,6 +53,7 @@ pub trait Queries {
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError>;
+
     /// Lists the queries that a stream's source can replay. Empty for a live source.
     async fn list_recorded_queries(
         &self,
@@ -52,6 +61,7 @@ pub trait Queries {
         slug: &Slug,
         stream: &StreamKey,
     ) -> Result<Vec<Query>, ApiError>;
+
     /// Searches the metrics of a stream's source, or lists the labels of one. Records nothing.
     async fn browse_metrics(
         &self,
@@ -60,6 +70,7 @@ pub trait Queries {
         stream: &StreamKey,
         search: MetricSearch,
     ) -> Result<MetricListing, ApiError>;
+
     /// Builds the form for `text`, a call or the name of a tool of the stream's MCP source.
     async fn load_tool_form(
         &self,
@@ -68,6 +79,7 @@ pub trait Queries {
         stream: &StreamKey,
         text: &str,
     ) -> Result<ToolForm, ApiError>;
+
     /// Converts the submitted form of a tool to the text of a query. Records nothing.
     async fn write_tool_call(
         &self,
@@ -77,6 +89,7 @@ pub trait Queries {
         tool: &str,
         arguments: &[TypedArgument],
     ) -> Result<String, ApiError>;
+
     /// Parses pasted text without contacting a source.
     async fn parse_paste(
         &self,
@@ -84,4 +97,120 @@ pub trait Queries {
         slug: Option<&Slug>,
         text: &str,
     ) -> Result<ParsedPaste, ApiError>;
+
+    async fn load_result(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<ResultView, ApiError>;
+
+    /// Compares two stored results of one query.
+    async fn read_comparison(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        baseline: EvidenceId,
+    ) -> Result<ComparisonView, ApiError>;
+
+    /// Counts a stored search's matches over time.
+    async fn read_histogram(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<Option<HistogramView>, ApiError>;
+
+    /// Reruns a timeline feed's query up to now and waits until its new entries are imported.
+    async fn refresh_timeline_feed(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        first: EvidenceId,
+    ) -> Result<CommandResult, ApiError>;
+
+    /// Lists the traps that apply to the incident in `state`.
+    async fn list_traps(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<TrapList, ApiError>;
+
+    /// Finds the traps in a query without running it.
+    async fn check_draft(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        draft: DraftQuery,
+    ) -> Result<Vec<TrapWarning>, ApiError>;
+
+    /// Returns the warnings that are stored with a query result.
+    async fn read_trap_warnings(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<Vec<TrapWarning>, ApiError>;
+
+    /// Returns the initial values for saving a retraction's trap.
+    async fn suggest_trap(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        retraction: RetractionId,
+    ) -> Result<TrapSuggestion, ApiError>;
+
+    async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError>;
+
+    /// Describes whether a stream's source is stressed or paused.
+    async fn load_restriction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<SourceRestriction, ApiError>;
+
+    /// Lifts every incident's restriction of a source.
+    async fn lift_restrictions(&self, session: &Session, source: &str) -> Result<(), ApiError>;
+
+    /// Repeats the health check of every source that is not busy.
+    async fn check_sources(&self, session: &Session) -> Result<(), ApiError>;
+
+    /// Records and sends the requests of a task. A [standalone](Task::is_standalone) task returns
+    /// once it is queued, and any other once its requests have ended. `question` is what the result
+    /// is collected for. `is_scoped` limits a new search to the incident's scope, while a task on an
+    /// earlier result always has the scope of that result.
+    async fn explore(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: ExploreRequest,
+        question: Option<QuestionId>,
+        is_scoped: bool,
+    ) -> Result<RunStarted, ApiError>;
+
+    /// Reads a result from the responses in `state`, and sends nothing. `Missing` unless
+    /// [`explore`](Self::explore) recorded the evidence.
+    async fn read_exploration(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<Exploration, ApiError>;
+
+    /// Carries out a task on an uploaded log, and records nothing.
+    async fn explore_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        file: EvidenceId,
+        query: LogQuery,
+        task: Task,
+    ) -> Result<Exploration, ApiError>;
 }

@@ -1,13 +1,14 @@
-//! Removes secrets and personal data from an incident.
+//! Removes secrets and personal data from an incident, and deletes whole incidents.
 
 use crate::caller::Session;
 use crate::error::ApiError;
 use crate::records::{RedactForm, RedactionScope};
+use crate::storage::StoredIncident;
 use async_trait::async_trait;
 use ledger::id::{CommandId, Slug};
 
 #[async_trait]
-pub trait Redactions {
+pub trait RedactionService: Send + Sync {
     /// Says what a redaction would erase, and changes nothing.
     async fn preview_redaction(
         &self,
@@ -15,6 +16,7 @@ pub trait Redactions {
         slug: &Slug,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError>;
+
     /// Refuses unless `listed` is the [summary](RedactionScope::summarize) of the preview.
     async fn apply_redaction(
         &self,
@@ -24,4 +26,18 @@ pub trait Redactions {
         form: RedactForm,
         listed: String,
     ) -> Result<RedactionScope, ApiError>;
+
+    /// Lists the incidents that the administrator can see, newest first.
+    async fn list_stored_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<StoredIncident>, ApiError>;
+
+    /// Deletes an incident for good. `confirmation` must repeat its slug.
+    async fn delete_incident(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        confirmation: &str,
+    ) -> Result<(), ApiError>;
 }

@@ -78,8 +78,8 @@ async fn build_instructions(client: &Client, given: Option<Slug>) -> Result<Stri
         return Ok(prompts::build_instructions(&load_named(client, slug).await?));
     }
     let caller = client.credential().ok_or(ApiError::SignIn)?;
-    if let [only] = list_unclosed(caller).await?.as_slice()
-        && is_default(caller, only).await?
+    if let [only] = list_unclosed(client.engine(), caller).await?.as_slice()
+        && is_default(client.engine(), caller, only).await?
     {
         return Ok(prompts::build_instructions(&load_incident(client, only.clone()).await?));
     }
@@ -115,9 +115,9 @@ fn is_start(operation: &Operation, arguments: &Object) -> bool {
 
 async fn load_default(client: &Client, is_start: bool) -> Result<Context, Problem> {
     let caller = client.credential().ok_or(ApiError::SignIn)?;
-    let choices = list_unclosed(caller).await?;
+    let choices = list_unclosed(client.engine(), caller).await?;
     let [only] = choices.as_slice() else { return Err(refuse_choice(&choices)) };
-    if !is_start && !is_default(caller, only).await? {
+    if !is_start && !is_default(client.engine(), caller, only).await? {
         let hint = format!("Name the incident that you work on. Only {only} is open.");
         return Err(Problem::new(ProblemCode::InvalidInput, "`incident` is missing", hint));
     }

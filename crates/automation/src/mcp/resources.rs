@@ -46,11 +46,13 @@ impl Document {
     async fn render(&self, context: &Context) -> Result<String, Problem> {
         let (engine, session, slug) = (context.engine(), context.session(), &context.slug);
         match self {
-            Self::Note => Ok(engine.export_note(session, slug).await?),
-            Self::Findings(stream) => Ok(engine.export_findings(session, slug, stream).await?),
+            Self::Note => Ok(engine.reports.export_note(session, slug).await?),
+            Self::Findings(stream) => {
+                Ok(engine.reports.export_findings(session, slug, stream).await?)
+            }
             Self::PostMortem => {
                 let request = ExportRequest::new(Profile::Internal, ExportFormat::Markdown);
-                let bytes = engine.export_post_mortem(session, slug, &request).await?;
+                let bytes = engine.reports.export_post_mortem(session, slug, &request).await?;
                 String::from_utf8(bytes).map_err(Problem::internal)
             }
         }

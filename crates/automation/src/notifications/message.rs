@@ -4,7 +4,7 @@ use super::correction::{self, Correction};
 use super::poster::{Poster, Timing, wait_for_store};
 use super::recovery::{self, LastChange};
 use super::text::{quote, write_message};
-use api::alerts::Alerts;
+use api::services::AlertService;
 use engine::{Change, command_line_session};
 use ledger::id::{LedgerId, Slug};
 use ledger::model::event::{Event, HypothesisEvent, IncidentEvent, IncidentState, RetractionEvent};
@@ -21,7 +21,7 @@ impl Poster {
     pub(super) async fn format_message(&self, change: &Change, timing: Timing) -> Option<String> {
         let (mut news, mut reason) = describe(&change.event)?;
         let slug = wait_for_store(|| self.find_slug(&change.ledger)).await?;
-        let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
+        let state = wait_for_store(|| self.engine.incidents.state(&change.ledger)).await?;
         if state.is_private() {
             return None;
         }
@@ -60,7 +60,7 @@ impl Poster {
                 return None;
             }
             let session = command_line_session();
-            let alert = self.engine.report_alert(&session, &slug, &state).await.ok()??.view;
+            let alert = self.engine.alerts.report_alert(&session, &slug, &state).await.ok()??.view;
             if !alert.leads.is_empty() || !alert.order.is_empty() {
                 "first look, with leads to check".clone_into(&mut news);
             }
@@ -91,7 +91,7 @@ impl Poster {
         correction: Correction,
     ) -> Option<String> {
         let slug = wait_for_store(|| self.find_slug(ledger)).await?;
-        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        let state = wait_for_store(|| self.engine.incidents.state(ledger)).await?;
         if state.is_private() || Correction::find(&state) != Some(correction) {
             return None;
         }
@@ -101,15 +101,16 @@ impl Poster {
     /// `None` if a rule is open again, or the incident is private.
     pub(super) async fn format_clearing(&self, ledger: &LedgerId) -> Option<String> {
         let slug = wait_for_store(|| self.find_slug(ledger)).await?;
-        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        let state = wait_for_store(|| self.engine.incidents.state(ledger)).await?;
         let news = correction::describe_clearing(&state).filter(|_| !state.is_private())?;
         self.frame(&slug, &state, &news)
     }
 
     /// Reads the rules first, because alerts also resolve when their metric has not recovered.
     async fn describe_resolution(&self, ledger: &LedgerId, last: &FiringChange) -> Option<String> {
-        let doubt = wait_for_store(|| self.engine.doubt_resolution(ledger, last.at)).await?;
-        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        let doubt =
+            wait_for_store(|| self.engine.follower.doubt_resolution(ledger, last.at)).await?;
+        let state = wait_for_store(|| self.engine.incidents.state(ledger)).await?;
         Some(match (state.list_lanes().find_unconfirmed(), doubt) {
             (Some(unconfirmed), _) => correction::describe_unconfirmed(unconfirmed),
             (None, Some(doubt)) => {
@@ -129,7 +130,7 @@ impl Poster {
     async fn find_merge_url(&self, state: &State) -> Option<String> {
         let target = state.transfers().find_merge()?.clone();
         let slug = self.find_slug(&target).await.ok()?;
-        let is_private = self.engine.state(&target).await.ok()?.is_private();
+        let is_private = self.engine.incidents.state(&target).await.ok()?.is_private();
         (!is_private).then(|| format!("{}/i/{slug}", self.engine.public_url))
     }
 }

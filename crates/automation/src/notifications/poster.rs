@@ -6,7 +6,6 @@ use super::flapping::SUMMARY_SECS;
 use super::recovery::{self, LastChange};
 use super::webhook::Webhook;
 use api::error::ApiError;
-use api::services::Services;
 use engine::{Change, ChangeFeed, Engine};
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
@@ -122,7 +121,7 @@ impl Poster {
             // Even if this message is lost, the next flap is news again.
             memory.told_flap = None;
             let compose = || self.format_message(&steady.change, Timing::OnceSteady);
-            if self.post(compose, self.engine.now()).await {
+            if self.post(compose, self.engine.clock.now()).await {
                 self.note_state_told(ledger, &mut memory).await;
             }
             wait_for_store(|| self.acknowledge(&steady.change)).await;
@@ -161,7 +160,8 @@ impl Poster {
         if memory.told_flap.is_some() {
             return;
         }
-        let (state, now) = (wait_for_store(|| self.engine.state(ledger)).await, self.engine.now());
+        let (state, now) =
+            (wait_for_store(|| self.engine.incidents.state(ledger)).await, self.engine.clock.now());
         if let Some(correction) = state.and_then(|state| Correction::find(&state)) {
             if Some(correction) > memory.told_correction
                 && self.post(|| self.format_correction(ledger, correction), now).await
@@ -175,7 +175,7 @@ impl Poster {
 
     /// A message about the alerts or a verdict has told the chat what the rules show now.
     async fn note_state_told(&self, ledger: &LedgerId, memory: &mut Memory) {
-        let state = wait_for_store(|| self.engine.state(ledger)).await;
+        let state = wait_for_store(|| self.engine.incidents.state(ledger)).await;
         memory.told_flap = None;
         memory.told_correction = state.as_deref().and_then(Correction::find);
         memory.has_told_doubt = memory.told_correction.is_some()
@@ -190,7 +190,7 @@ impl Poster {
     async fn find_firing_change(&self, received: &[Received]) -> Option<LastChange> {
         let mut changes = received.iter().map(|received| &received.change);
         let change = changes.find(|change| recovery::concerns_alert(&change.event))?;
-        let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
+        let state = wait_for_store(|| self.engine.incidents.state(&change.ledger)).await?;
         recovery::find_last_change(&state)
     }
 
@@ -212,9 +212,9 @@ impl Poster {
     where
         F: Future<Output = Option<String>>,
     {
-        let is_overdue = || since.plus_secs(RETRY_SECS) <= self.engine.now();
+        let is_overdue = || since.plus_secs(RETRY_SECS) <= self.engine.clock.now();
         let Some(result) = self.webhook.post(compose, is_overdue).await else { return false };
-        self.engine.count_delivery(result.is_ok());
+        self.engine.alerts.count_delivery(result.is_ok());
         if let Err(failure) = &result {
             tracing::warn!(error = %failure.cause, "could not post to the webhook");
         }

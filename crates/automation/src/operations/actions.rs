@@ -9,7 +9,7 @@ use crate::streams::StreamClue;
 use api::actions::{MeasurementSteps, cite_hypothesis};
 use api::batch::Batch;
 use api::records::EffectForm;
-use api::services::Effects;
+use api::services::AnalysisService;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
 use ledger::model::command::{
@@ -130,7 +130,7 @@ async fn save_action(context: &Context, input: ProposeAction) -> Result<CommandR
     let mut saved = context.execute(Batch::creating(Command::Action(done), set_fields)).await?;
     if let Some(AnyId::ActionId(action)) = saved.ids.first().copied() {
         let steps = MeasurementSteps::new(
-            context.engine(),
+            &context.engine().services,
             context.session(),
             &context.slug,
             &context.command_id,
@@ -185,7 +185,7 @@ struct MeasureAction {
 
 async fn measure_action(context: Context, input: MeasureAction) -> Result<Receipt, Problem> {
     let (engine, session, id) = (context.engine(), context.session(), context.command_id.clone());
-    Ok(engine.measure_action(session, &context.slug, id, input.id).await?.into())
+    Ok(engine.analyses.measure_action(session, &context.slug, id, input.id).await?.into())
 }
 
 /// What a completed action did.
@@ -330,7 +330,7 @@ pub(super) async fn parse_effect(
         settle_mins: String::new(),
         after_mins: String::new(),
     };
-    Ok(context.engine().parse_effect(context.session(), &context.slug, form).await?)
+    Ok(context.engine().analyses.parse_effect(context.session(), &context.slug, form).await?)
 }
 
 #[derive(Deserialize, ToSchema)]

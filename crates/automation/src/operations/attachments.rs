@@ -4,7 +4,7 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use crate::streams::StreamClue;
-use api::services::Uploads;
+use api::services::FileService;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use evidence::time::capture_time;
 use ledger::id::QuestionId;
@@ -121,6 +121,7 @@ async fn attach_evidence(context: Context, input: AttachEvidence) -> Result<Rece
     let (session, id) = (context.session(), context.command_id.clone());
     Ok(context
         .engine()
+        .files
         .add_attachment(session, &context.slug, id, command, media_type, &bytes)
         .await?
         .into())
@@ -145,7 +146,7 @@ async fn create_upload_url(context: Context, input: CreateUploadUrl) -> Result<U
     let stream = context.choose_stream(input.stream, StreamClue::Any)?.key.clone();
     let (engine, session) = (context.engine(), context.session());
     let (url, expires) =
-        engine.create_upload_url(session, &context.slug, &stream, &input.file_name).await?;
+        engine.files.create_upload_url(session, &context.slug, &stream, &input.file_name).await?;
     let hint = "Run: curl -sS -T FILE 'URL'. The first line of the reply is the evidence ID.";
     Ok(UploadUrl { url, expires_at: expires.rfc3339(), hint })
 }

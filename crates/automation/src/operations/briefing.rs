@@ -22,9 +22,9 @@ use crate::operation::{Access, Operation, Route};
 use crate::paging::measure;
 use crate::problem::Problem;
 use alert::OpeningAlert;
-use api::alerts::{Alerts, Present};
+use api::alerts::Present;
 use api::error::ApiError;
-use api::services::Services;
+use api::services::AlertService;
 use changes::RecentChange;
 use history::FaultHistory;
 use leads::Leads;
@@ -131,7 +131,7 @@ pub(super) async fn build_briefing(
     context: &Context,
     scans: Option<Box<LatestScans>>,
 ) -> Result<Briefing, Problem> {
-    let present = context.engine().read_present(context.session(), &context.slug).await;
+    let present = context.engine().alerts.read_present(context.session(), &context.slug).await;
     let present = present.unwrap_or_default();
     let mut briefing = describe_investigation(context)?;
     if let Some(present) = &present {
@@ -191,7 +191,7 @@ fn describe_investigation(context: &Context) -> Result<Briefing, Problem> {
         lessons: None,
         earlier_incidents: None,
         you: identify(context)?,
-        now: context.engine().now().rfc3339(),
+        now: context.engine().clock.now().rfc3339(),
         incident: Incident::from_state(context.engine(), &context.slug, state)?,
         description: non_empty(&incident.description),
         impact: state.impact.last().map(|impact| impact.text.clone()),

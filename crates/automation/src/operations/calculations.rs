@@ -7,7 +7,7 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use crate::streams::StreamClue;
 use api::calculations::{Formula, NewCalculation, Statistic};
-use api::services::Calculations;
+use api::services::CalculationService;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use serde::Deserialize;
@@ -64,7 +64,8 @@ async fn calculate(mut context: Context, input: Calculate) -> Result<Evidence, P
     let stream = context.choose_stream(input.stream, StreamClue::Evidence(&inputs))?;
     let new = NewCalculation { stream: stream.key.clone(), formula };
     let Context { slug, command_id, .. } = &context;
-    let id = context.engine().calculate(context.session(), slug, command_id, new).await?;
+    let id =
+        context.engine().calculations.calculate(context.session(), slug, command_id, new).await?;
     context.refresh().await?;
     let mut result = describe_run(&context, id, None, Vec::new()).await?;
     let find = |id: &EvidenceId| context.state.evidence.get(id);
@@ -98,8 +99,11 @@ struct FetchAllLines {
 
 async fn fetch_all_lines(mut context: Context, input: FetchAllLines) -> Result<Evidence, Problem> {
     let Context { slug, command_id, .. } = &context;
-    let started =
-        context.engine().fetch_all_lines(context.session(), slug, command_id, input.id).await?;
+    let started = context
+        .engine()
+        .calculations
+        .fetch_all_lines(context.session(), slug, command_id, input.id)
+        .await?;
     let id = started.map_or(Ok(input.id), require_queued)?;
     let is_finished = |state: &State| state.find_run(id).is_some() && !state.is_pending(id);
     context.wait_until(MAX_WAIT_SECS, &is_finished).await?;

@@ -7,6 +7,7 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use analysis_base::metrics::result_comparison::{Change, Row};
 use api::results::BaselineWindow;
+use api::services::QueryService;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -121,7 +122,8 @@ async fn run_comparison(
     let Context { slug, command_id, .. } = &context;
     let started = context
         .engine()
-        .run_comparison(context.session(), slug, command_id, input.id, &window)
+        .queries
+        .run_baseline(context.session(), slug, command_id, input.id, &window)
         .await?;
     let new = require_queued(started)?;
     let (id, baseline) =
@@ -154,8 +156,11 @@ async fn describe(
     context
         .wait_until(MAX_WAIT_SECS, &|state| !state.is_pending(id) && !state.is_pending(baseline))
         .await?;
-    let comparison =
-        context.engine().compare_results(&context.ledger, &context.state, id, baseline).await?;
+    let comparison = context
+        .engine()
+        .queries
+        .compare_results(&context.ledger, &context.state, id, baseline)
+        .await?;
     let header = ResultComparison {
         id: id.to_string(),
         window: comparison.result.1.window.into(),

@@ -50,7 +50,8 @@ impl From<&ledger::model::linked_runs::Diagnosis> for Diagnosis {
 async fn diagnose_empty(context: Context, input: DiagnoseEmpty) -> Result<Diagnosis, Problem> {
     let Context { slug, command_id, state, .. } = &context;
     state.evidence.get(&input.id).ok_or_else(|| Problem::missing_item(input.id))?;
-    let diagnosing = context.engine().diagnose(context.session(), slug, command_id, input.id);
+    let diagnosing =
+        context.engine().queries.diagnose(context.session(), slug, command_id, input.id);
     match context.limit_to_deadline(diagnosing).await {
         Some(diagnosis) => Ok(Diagnosis::from(&diagnosis?)),
         None => Ok(Diagnosis {

@@ -297,7 +297,7 @@ async fn open_stream(
 
 pub(crate) fn check_source(engine: &Engine, name: &str) -> Result<(), Problem> {
     let known: Vec<String> =
-        engine.list_sources(None).into_iter().map(|source| source.name).collect();
+        engine.catalog.list_sources(None).into_iter().map(|source| source.name).collect();
     if known.iter().any(|source| source == name) {
         return Ok(());
     }

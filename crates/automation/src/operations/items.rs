@@ -11,7 +11,7 @@ use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use api::caller::Session;
-use api::services::Search as _;
+use api::services::IncidentService;
 use ledger::id::AnyId;
 use ledger::model::state::State;
 use ledger::view::hypothesis_board::hypothesis_summaries;
@@ -160,7 +160,7 @@ struct SearchHit {
 
 async fn search(context: Context, input: Search) -> Result<SearchPage, Problem> {
     let session = Session { only: Some(context.slug.clone()), ..context.session().clone() };
-    let found = context.engine().search_incidents(&session, &input.text).await?;
+    let found = context.engine().reader.search_incidents(&session, &input.text).await?;
     if found.too_short || input.text.trim().is_empty() {
         return Err(Problem::invalid("`text` needs a word of at least three characters"));
     }

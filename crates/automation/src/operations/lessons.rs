@@ -142,17 +142,19 @@ pub(super) async fn list_earlier(context: &Context) -> Result<Vec<EarlierInciden
     let Some(incident) = &context.state.incident else { return Ok(Vec::new()) };
     let Some(alert) = incident.labels.get(ALERT_LABEL) else { return Ok(Vec::new()) };
     let (engine, session) = match context.client.credential() {
-        Some(caller) => (&caller.engine, &caller.session),
+        Some(caller) => (context.engine(), &caller.session),
         // An agent token reaches only its own incident, so listing the others would find nothing.
         None if context.session().only.is_some() => return Ok(Vec::new()),
         None => (context.engine(), context.session()),
     };
-    let mut rows = engine.list_by_label(session, ALERT_LABEL, alert).await?;
+    let mut rows = engine.reader.list_by_label(session, ALERT_LABEL, alert).await?;
     rows.retain(|row| row.opened <= incident.opened.at && row.slug != context.slug);
     let mut earlier = Vec::new();
     for row in rows.into_iter().take(MAX_LOADED) {
         // It may have been hidden or deleted since it was listed.
-        let Ok((_, state)) = engine.authorize_incident(session, &row.slug).await else { continue };
+        let Ok((_, state)) = engine.access.authorize_incident(session, &row.slug).await else {
+            continue;
+        };
         if !state.is_private()
             && let Some(lessons) = describe_lessons(&state)
         {

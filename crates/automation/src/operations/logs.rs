@@ -6,9 +6,8 @@ use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use crate::streams::StreamClue;
-use api::explore::{
-    Baseline, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Selection, Task,
-};
+use api::explore::{Baseline, ExploreRequest, LogQuery, LogSearch, Scope, Selection, Task};
+use api::services::QueryService;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::model::state::State;
 use serde::Deserialize;
@@ -158,7 +157,7 @@ async fn explore_file(
         return Err(Problem::invalid(format!("{file} is a query, not a file")));
     }
     let exploring =
-        context.engine().explore_file(context.session(), slug, state, file, query, task);
+        context.engine().queries.explore_file(context.session(), slug, state, file, query, task);
     describe_file_summary(context, exploring.await?)
 }
 
@@ -178,7 +177,7 @@ async fn explore_source(
     let request = ExploreRequest { scope: Scope::Stream(stream.clone(), query), task };
     let Context { slug, command_id, .. } = &context;
     let exploring =
-        context.engine().explore(context.session(), slug, command_id, request, None, false);
+        context.engine().queries.explore(context.session(), slug, command_id, request, None, false);
     let started = context.limit_to_deadline(exploring).await.transpose()?;
     context.refresh().await?;
     let id = match started {

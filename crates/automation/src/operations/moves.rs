@@ -48,7 +48,7 @@ pub(super) async fn load_moves(context: &Context, after: u64) -> Result<Vec<Stre
         return Ok(Vec::new());
     }
     let me = &context.actor()?.id;
-    let mut moves = context.engine().list_stream_moves(&context.ledger, me).await?;
+    let mut moves = context.engine().members.list_stream_moves(&context.ledger, me).await?;
     // A token gets its stream when it is created, which is no news to its agent.
     if !context.holds_credential() && moves.first().is_some_and(|first| first.is_gain) {
         moves.remove(0);

@@ -1,9 +1,8 @@
 //! The checked numbers in replies.
 
 use crate::context::{Context, Receipt, non_empty, to_strings};
-use api::numbers::{
-    CheckedNumber, Claim, NumberStatus, Numbers as _, Offer, Origin, Reason, TracedNumber,
-};
+use api::numbers::{CheckedNumber, Claim, NumberStatus, Offer, Origin, Reason, TracedNumber};
+use api::services::CalculationService;
 use ledger::id::{AnyId, EvidenceId};
 use numbers::checked_numbers::list_claims_of;
 use serde::Serialize;
@@ -116,7 +115,7 @@ pub(super) fn list_warnings(numbers: Option<&[Measurement]>) -> Vec<String> {
 
 /// Checks an item as it is now. `None` if items of its kind are not checked.
 pub(super) async fn check_item(context: &Context, id: AnyId) -> Option<Vec<Measurement>> {
-    let state = context.engine().state(&context.ledger).await.ok()?;
+    let state = context.engine().incidents.state(&context.ledger).await.ok()?;
     let claims = list_claims_of(&state, id);
     if claims.is_empty() { None } else { check(context, &claims).await }
 }
@@ -133,7 +132,8 @@ pub(super) async fn check_text(
 
 /// `None` if the check fails: an error would invite a retry of a write that has succeeded.
 pub(super) async fn check(context: &Context, claims: &[Claim]) -> Option<Vec<Measurement>> {
-    let checking = context.engine().trace_numbers(context.session(), &context.slug, claims);
+    let checking =
+        context.engine().calculations.trace_numbers(context.session(), &context.slug, claims);
     let mut all: Vec<TracedNumber> = Vec::new();
     // A title usually repeats numbers of the text.
     for mut numbers in context.limit_to_deadline(checking).await?.ok()? {

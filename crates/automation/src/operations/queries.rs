@@ -257,6 +257,7 @@ async fn submit(
     let incident = (&context.ledger, context.state.as_ref());
     let started = context
         .engine()
+        .queries
         .run(&context.session().caller()?, incident, &context.command_id, form)
         .await?;
     let id = require_queued(started)?;

@@ -4,7 +4,8 @@ use super::incidents::Incident;
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
-use api::related::{LinkKind, Related};
+use api::related::LinkKind;
+use api::services::AlertService;
 use ledger::id::{Slug, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -89,7 +90,7 @@ enum IncidentLink {
 async fn list_related(context: Context, input: ListRelated) -> Result<RelatedIncidents, Problem> {
     let (engine, session) = (context.engine(), context.session());
     let is_scoped = matches!(input.scope, Some(RelatedScope::Incident));
-    let relatives = engine.list_related(session, &context.slug, is_scoped).await?;
+    let relatives = engine.alerts.list_related(session, &context.slug, is_scoped).await?;
     let nearby = relatives.nearby.into_iter().map(|other| NearbyIncident {
         slug: other.slug.0,
         title: other.title,
@@ -124,7 +125,11 @@ async fn merge_incident(
     context: Context,
     input: MergeIncident,
 ) -> Result<RelatedIncidents, Problem> {
-    context.engine().merge_incident(context.session(), &context.slug, &Slug(input.other)).await?;
+    context
+        .engine()
+        .alerts
+        .merge_incident(context.session(), &context.slug, &Slug(input.other))
+        .await?;
     list_related(context, ListRelated { scope: None }).await
 }
 
@@ -137,7 +142,7 @@ struct MoveAlert {
 
 async fn move_alert(context: Context, input: MoveAlert) -> Result<Incident, Problem> {
     let (engine, session) = (context.engine(), context.session());
-    let slug = engine.move_alert_out(session, &context.slug, input.id).await?;
-    let (_, state) = engine.authorize_incident(session, &slug).await?;
+    let slug = engine.alerts.move_alert_out(session, &context.slug, input.id).await?;
+    let (_, state) = engine.access.authorize_incident(session, &slug).await?;
     Incident::from_state(engine, &slug, &state)
 }

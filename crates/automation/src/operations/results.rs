@@ -230,7 +230,7 @@ async fn add_data(
     let run = state.find_run(id).ok_or_else(|| Problem::missing_item(id))?;
     let kind = LinesKind::of(View::find(state, id));
     let is_first_page = selection.is_first_page(context.pager);
-    let payload = match context.engine().load_view(&context.ledger, state, id).await {
+    let payload = match context.engine().results.load_view(&context.ledger, state, id).await {
         Err(ApiError::Missing) => return Ok(result),
         loaded => loaded?,
     };
@@ -263,7 +263,7 @@ async fn add_data(
         (paged.map(|(page, cursor)| (DataPage { summary, ..page }, cursor)), hint)
     };
     if let Some((page, hint)) =
-        context.engine().reduce_response(&context.ledger, state, id, reduce).await?
+        context.engine().results.reduce_response(&context.ledger, state, id, reduce).await?
     {
         result.add_page(page?);
         result.hints.extend(hint.map(str::to_owned));

@@ -45,7 +45,7 @@ async fn join_incident(mut context: Context, input: JoinIncident) -> Result<Join
     let scans = fetch_commits(&mut context).await?;
     let mut hints = advise_on_seat(&context);
     if let Some(caller) = context.client.credential()
-        && !is_default(caller, &context.slug).await?
+        && !is_default(context.engine(), caller, &context.slug).await?
     {
         hints.push(format!("Pass `incident`: \"{}\" to every tool.", context.slug));
     }

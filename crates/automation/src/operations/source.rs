@@ -92,7 +92,8 @@ pub(super) fn choose_source(
     clue: StreamClue<'_>,
 ) -> Result<(StreamKey, SourceDescription), Problem> {
     let stream = context.choose_stream(key, clue)?;
-    let source = stream.source.as_ref().and_then(|name| context.engine().describe_source(name));
+    let source =
+        stream.source.as_ref().and_then(|name| context.engine().catalog.describe_source(name));
     let source = source.ok_or_else(|| {
         let detail = format!("the stream {} has no configured source", stream.key);
         Problem::new(ProblemCode::Conflict, detail, "Add evidence with attach_evidence.")
@@ -120,8 +121,14 @@ async fn describe_source(context: Context, input: DescribeSource) -> Result<Sour
         return describe_tools(&context, &stream, description, input.filter.trim()).await;
     }
     let (engine, filter) = (context.engine(), input.filter.trim());
-    let lookup =
-        engine.search_names(context.session(), &context.slug, &stream, request, filter, window);
+    let lookup = engine.queries.search_names(
+        context.session(),
+        &context.slug,
+        &stream,
+        request,
+        filter,
+        window,
+    );
     let found = match context.limit_to_deadline(lookup).await {
         Some(found) => found?.map_err(|reason| reason.what),
         None => Err("the source has not answered yet".to_owned()),
@@ -161,7 +168,7 @@ async fn describe_tools(
     filter: &str,
 ) -> Result<Source, Problem> {
     let engine = context.engine();
-    let lookup = engine.list_tools(context.session(), &context.slug, stream);
+    let lookup = engine.queries.list_tools(context.session(), &context.slug, stream);
     let found = match context.limit_to_deadline(lookup).await {
         Some(found) => found?.map_err(|reason| reason.what),
         None => Err("the source has not answered yet".to_owned()),

@@ -4,7 +4,7 @@ use super::source::find_source;
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
-use api::administration::Administration;
+use api::services::QueryService;
 use ledger::access::authorization::{Act, may};
 use ledger::id::StreamKey;
 use ledger::model::command::{Command, IncidentCommand};
@@ -49,8 +49,11 @@ pub(super) struct Restriction {
 
 impl Restriction {
     pub async fn load(context: &Context, stream: &StreamKey) -> Result<Self, Problem> {
-        let found =
-            context.engine().load_restriction(context.session(), &context.slug, stream).await?;
+        let found = context
+            .engine()
+            .queries
+            .load_restriction(context.session(), &context.slug, stream)
+            .await?;
         let reasons = found.reasons.into_iter().map(|reason| reason.text).collect();
         Ok(Self { mode: found.mode.as_str(), reasons })
     }

@@ -5,7 +5,7 @@ use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use crate::streams::StreamClue;
-use api::services::Calculations;
+use api::services::CalculationService;
 use api::tally::{Mark, NewTally};
 use ledger::id::EvidenceId;
 use serde::Deserialize;
@@ -56,8 +56,8 @@ async fn compare(mut context: Context, input: CompareWithEpisodes) -> Result<Evi
     request.may_query = !input.as_stored.unwrap_or_default();
     let Context { slug, command_id, .. } = &context;
     let (engine, session) = (context.engine(), context.session());
-    let id = engine.compare_with_episodes(session, slug, command_id, request).await?;
-    let tally = engine.read_tally(session, slug, id).await?;
+    let id = engine.calculations.compare_with_episodes(session, slug, command_id, request).await?;
+    let tally = engine.calculations.read_tally(session, slug, id).await?;
     context.refresh().await?;
     let has_gaps =
         tally.rows.iter().any(|row| row.has_gaps_between || row.marks.contains(&Mark::NoData));

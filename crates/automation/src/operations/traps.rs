@@ -3,6 +3,7 @@
 use crate::context::{Context, Receipt, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
+use api::services::QueryService;
 use api::traps::{TrapEntry, TrapOrigin};
 use evidence::query::SourceKind;
 use ledger::id::{EvidenceId, RetractionId};
@@ -42,7 +43,8 @@ pub(super) async fn list_warnings(
     context: &Context,
     id: EvidenceId,
 ) -> Result<Option<Vec<TrapWarning>>, Problem> {
-    let stored = context.engine().list_trap_warnings(&context.ledger, &context.state, id).await?;
+    let stored =
+        context.engine().traps.list_trap_warnings(&context.ledger, &context.state, id).await?;
     let warnings = stored.into_iter().map(|stored| TrapWarning {
         id: stored.trap,
         warning: stored.warning,
@@ -97,7 +99,12 @@ impl From<TrapEntry> for Trap {
 }
 
 async fn load_traps(context: &Context) -> Result<Vec<TrapEntry>, Problem> {
-    Ok(context.engine().list_traps(context.session(), &context.slug, &context.state).await?.traps)
+    Ok(context
+        .engine()
+        .queries
+        .list_traps(context.session(), &context.slug, &context.state)
+        .await?
+        .traps)
 }
 
 async fn list_traps(context: Context, input: ListTraps) -> Result<TrapPage, Problem> {
@@ -139,8 +146,12 @@ enum TrapTarget {
 async fn save_trap(context: Context, input: SaveTrap) -> Result<Receipt, Problem> {
     let SaveTrap { retraction, warning, explanation, replacement, only_if_empty, .. } = input;
     context.state.retractions.get(&retraction).ok_or_else(|| Problem::missing_item(retraction))?;
-    let suggested =
-        context.engine().suggest_trap(context.session(), &context.slug, retraction).await?.trap;
+    let suggested = context
+        .engine()
+        .queries
+        .suggest_trap(context.session(), &context.slug, retraction)
+        .await?
+        .trap;
     let kind = match input.applies_to {
         Some(TrapTarget::Metrics) => SourceKind::Prometheus,
         Some(TrapTarget::Logs) => SourceKind::Search,

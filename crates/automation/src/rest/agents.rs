@@ -76,10 +76,11 @@ pub(super) async fn get_agent_team(
     Path(slug): Path<Slug>,
     Query(params): Query<TeamParams>,
 ) -> Result<Json<AgentTeam>, Problem> {
-    let (ledger, state) = client.engine().authorize_incident(client.session(), &slug).await?;
-    let TokenHolder { engine, session, .. } = client.require_person()?;
-    let agents = engine.list_connected_agents(session, &ledger).await?;
-    let offers = engine.list_stream_offers(session, &slug).await?;
+    let (ledger, state) =
+        client.engine().access.authorize_incident(client.session(), &slug).await?;
+    let (engine, TokenHolder { session, .. }) = (client.engine(), client.require_person()?);
+    let agents = engine.members.list_connected_agents(session, &ledger).await?;
+    let offers = engine.members.list_stream_offers(session, &slug).await?;
     let streams = offers.into_iter().map(|offer| AgentStream {
         key: offer.key.0,
         source: offer.source,
@@ -199,7 +200,7 @@ pub(super) async fn connect_agent(
     Path(slug): Path<Slug>,
     JsonBody(body): JsonBody,
 ) -> Result<Json<AgentToken>, Problem> {
-    client.engine().authorize_incident(client.session(), &slug).await?;
+    client.engine().access.authorize_incident(client.session(), &slug).await?;
     let caller = client.require_person()?.clone();
     let input: ConnectAgent = decode(body)?;
     let role = match input.stream {
@@ -210,7 +211,7 @@ pub(super) async fn connect_agent(
     agent.takes_over = input.take_over;
     // In its own task, the write runs to its end even if the client disconnects.
     let task = tokio::spawn(async move {
-        caller.engine.create_child_token(&caller.session, &slug, &command_id, agent).await
+        client.engine().members.create_child_token(&caller.session, &slug, &command_id, agent).await
     });
     let issued = task.await.map_err(Problem::internal)??;
     Ok(Json(AgentToken {
@@ -245,8 +246,9 @@ pub(super) async fn revoke_agent(
     let revocation: Revocation = decode(body)?;
     let id = revocation.token_id.clone();
     // In its own task, the write runs to its end even if the client disconnects.
-    let task =
-        tokio::spawn(async move { caller.engine.revoke_child_token(&caller.session, &id).await });
+    let task = tokio::spawn(async move {
+        client.engine().members.revoke_child_token(&caller.session, &id).await
+    });
     task.await.map_err(Problem::internal)??;
     Ok(Json(revocation))
 }

@@ -6,11 +6,11 @@ use super::extract::Query;
 use super::incidents::{DEFAULT_SEVERITY, plan_streams};
 use crate::client::Client;
 use crate::problem::{Problem, ProblemCode};
-use api::alerts::Alerts;
-use api::services::{Commands, Services};
+use api::services::{AlertService, WriteService};
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
+use engine::alerts::Alerts;
 use engine::requests::ids;
 use engine::{AlertRoute, Engine, RoutedIncident, SENDER_LABEL, TokenHolder};
 use group::{AlertGroup, clip_label};
@@ -78,10 +78,10 @@ async fn process_notification(
     let body = body.map_err(refuse_body)?;
     let (group, payload) = parse_group(body).await?;
     // Otherwise a refused notification would leave its incident behind.
-    caller.engine.check_upload_size(payload.len() as u64)?;
+    client.engine().files.check_upload_size(payload.len() as u64)?;
     let id = group.id(sender);
     // The members of an Alertmanager cluster may send the same notification at once.
-    let _lock = caller.engine.lock_alert_group(&id).await?;
+    let _lock = client.engine().alerts.lock_alert_group(&id).await?;
     let receipt = match deliver(client, sender, &group, &payload).await {
         // Somebody closed or deleted the incident just now, so its alerts belong elsewhere.
         Err(Problem { code: ProblemCode::Conflict | ProblemCode::NotFound, .. }) => {
@@ -89,7 +89,7 @@ async fn process_notification(
         }
         delivered => delivered?,
     };
-    caller.engine.reconcile_notification(&caller.session, &id, &payload).await?;
+    client.engine().alerts.reconcile_notification(&caller.session, &id, &payload).await?;
     Ok(receipt)
 }
 
@@ -100,9 +100,9 @@ async fn deliver(
     group: &AlertGroup,
     payload: &str,
 ) -> Result<AlertReceipt, Problem> {
-    let TokenHolder { engine, session, .. } = client.require_alert_sender()?;
+    let (engine, TokenHolder { session, .. }) = (client.engine(), client.require_alert_sender()?);
     let mut receipt = AlertReceipt::default();
-    for mut route in engine.route_notification(session, &group.id(sender), payload).await? {
+    for mut route in engine.alerts.route_notification(session, &group.id(sender), payload).await? {
         let own = match route.part.take() {
             None => update_incident(client, sender, route, group, payload.to_owned()).await?,
             Some(part) => {
@@ -133,29 +133,30 @@ async fn update_incident(
     let caller = client.require_alert_sender()?;
     let opened = route.episode.is_none() && group.is_firing();
     let (slug, ongoing_at_seq) = match route.episode {
-        _ if opened => (open_incident(caller, group, sender).await?, None),
+        _ if opened => (open_incident(client.engine(), caller, group, sender).await?, None),
         Some(RoutedIncident { slug, is_closed: false, ended, seq, .. }) => {
             (slug, ended.is_none().then_some(seq))
         }
         _ => return Ok(AlertReceipt::default()),
     };
-    let receipt = caller
-        .engine
+    let receipt = client
+        .engine()
+        .alerts
         .record_notification_except(&caller.session, &slug, payload, &route.earlier_alerts)
         .await?;
     if group.is_firing() && (opened || ongoing_at_seq.is_some()) {
         start_from_alert(client, &slug, group).await?;
     }
     if let Some(seq) = ongoing_at_seq {
-        raise_severity(caller, &slug, group, receipt.evidence, seq).await?;
+        raise_severity(client.engine(), caller, &slug, group, receipt.evidence, seq).await?;
     }
     Ok(AlertReceipt { incident: Some(slug.0), opened, timeline: receipt.import_summary })
 }
 
 /// Any notification can record the alert, because a server may stop just after opening the incident.
 async fn start_from_alert(client: &Client, slug: &Slug, group: &AlertGroup) -> Result<(), Problem> {
-    let TokenHolder { engine, session, .. } = client.require_alert_sender()?;
-    let (_, state, _) = engine.authorize_read(session, slug).await?;
+    let (engine, TokenHolder { session, .. }) = (client.engine(), client.require_alert_sender()?);
+    let (_, state, _) = engine.access.authorize_read(session, slug).await?;
     let opener = state.incident.as_ref().map(|incident| &incident.opened.by);
     if state.alert().is_some() || opener != session.me.as_ref().map(|me| &me.actor.id) {
         return Ok(());
@@ -164,7 +165,10 @@ async fn start_from_alert(client: &Client, slug: &Slug, group: &AlertGroup) -> R
     let has_queries = state.evidence.values().any(|record| record.run().is_some());
     drop(state);
     let runs_first_pass = client.runs_first_pass && !has_queries;
-    Ok(engine.start_from_alert(session, slug, group.write_alerts()?, runs_first_pass).await?)
+    Ok(engine
+        .alerts
+        .start_from_alert(session, slug, group.write_alerts()?, runs_first_pass)
+        .await?)
 }
 
 fn refuse_body(rejection: BytesRejection) -> Problem {
@@ -177,42 +181,44 @@ fn refuse_body(rejection: BytesRejection) -> Problem {
 }
 
 async fn open_incident(
+    engine: &Engine,
     caller: &TokenHolder,
     group: &AlertGroup,
     sender: &str,
 ) -> Result<Slug, Problem> {
-    let TokenHolder { engine, session, .. } = caller;
+    let TokenHolder { session, .. } = caller;
     let mut labels = group.common_labels();
     labels.insert(GROUP_LABEL.to_owned(), group.id(sender));
     if !sender.is_empty() {
         labels.insert(SENDER_LABEL.to_owned(), clip_label(sender));
     }
     let mut streams = plan_streams(engine, None)?;
-    streams.push(Engine::plan_alert_stream());
+    streams.push(Alerts::plan_alert_stream());
     let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title: group.title(),
         severity: group.find_severity(|_| true).unwrap_or(DEFAULT_SEVERITY),
-        onset: group.onset(engine.now()),
+        onset: group.onset(engine.clock.now()),
         description: group.description(),
         labels,
         streams,
         solo: false,
         private: false,
     }));
-    Ok(engine.create_incident(session, ids::command(), command).await?)
+    Ok(engine.writer.create_incident(session, ids::command(), command).await?)
 }
 
 /// Once the severity has been changed, only alerts added after `seq` count, so that a repeated
 /// notification does not undo a person's decision.
 async fn raise_severity(
+    engine: &Engine,
     caller: &TokenHolder,
     slug: &Slug,
     group: &AlertGroup,
     evidence: EvidenceId,
     seq: u64,
 ) -> Result<(), Problem> {
-    let TokenHolder { engine, session, .. } = caller;
-    let (_, state, _) = engine.authorize_read(session, slug).await?;
+    let TokenHolder { session, .. } = caller;
+    let (_, state, _) = engine.access.authorize_read(session, slug).await?;
     let was_changed =
         state.lifecycle.iter().any(|entry| matches!(entry.change, LifecycleChange::Severity(_)));
     let added = list_added_lines(&state, evidence, seq);
@@ -224,7 +230,8 @@ async fn raise_severity(
     };
     let why = format!("A more severe alert is firing: see {evidence}.");
     let command = Command::Incident(IncidentCommand::ChangeSeverity { severity, why });
-    let result = engine.execute_command(session, slug, ids::webhook_command(), command).await;
+    let result =
+        engine.writer.execute_command(session, slug, ids::webhook_command(), command).await;
     match result.map_err(Problem::from) {
         // Someone else is in command. The alert is on their timeline.
         Err(Problem { code: ProblemCode::Forbidden, detail, .. }) => {

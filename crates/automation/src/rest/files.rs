@@ -96,7 +96,8 @@ pub(super) async fn upload_file(
     };
     let chunks =
         body.into_data_stream().map_ok(Vec::<u8>::from).map_err(std::io::Error::other).boxed();
-    let receipt = client.engine().upload(client.session(), None, &slug, upload, chunks).await?;
+    let receipt =
+        client.engine().files.upload(client.session(), None, &slug, upload, chunks).await?;
     let warnings: Vec<_> = receipt.import_summary.into_iter().collect();
     Ok(Json(Receipt { id: Some(receipt.evidence.to_string()), warnings }))
 }
@@ -114,7 +115,7 @@ pub(super) async fn download_evidence(
     Path((slug, id)): Path<(Slug, EvidenceId)>,
 ) -> Result<Response, Problem> {
     let client = client.enter(&slug).await?;
-    let (_, chunks) = client.engine().download_raw(client.session(), &slug, id).await?;
+    let (_, chunks) = client.engine().reports.download_raw(client.session(), &slug, id).await?;
     Ok(respond(BINARY, Body::from_stream(chunks)))
 }
 
@@ -206,7 +207,8 @@ pub(super) async fn export_post_mortem(
         }
         None => request.with_cited_lines(),
     };
-    let file = client.engine().export_post_mortem_file(client.session(), &slug, &request).await?;
+    let file =
+        client.engine().reports.export_post_mortem_file(client.session(), &slug, &request).await?;
     let warning = file.warning.map(|warning| [(ExportedFile::WARNING_HEADER, warning)]);
     Ok((warning, respond(media_type, file.content)).into_response())
 }
@@ -226,7 +228,7 @@ pub(super) async fn export_note(
 ) -> Result<Response, Problem> {
     require_internal(params.audience.into(), "the note")?;
     let client = client.enter(&slug).await?;
-    Ok(respond(MARKDOWN, client.engine().export_note(client.session(), &slug).await?))
+    Ok(respond(MARKDOWN, client.engine().reports.export_note(client.session(), &slug).await?))
 }
 
 /// Export a stream's findings file
@@ -244,7 +246,10 @@ pub(super) async fn export_findings(
 ) -> Result<Response, Problem> {
     require_internal(params.audience.into(), "a findings file")?;
     let client = client.enter(&slug).await?;
-    Ok(respond(MARKDOWN, client.engine().export_findings(client.session(), &slug, &stream).await?))
+    Ok(respond(
+        MARKDOWN,
+        client.engine().reports.export_findings(client.session(), &slug, &stream).await?,
+    ))
 }
 
 /// Export all events and evidence
@@ -262,7 +267,7 @@ pub(super) async fn export_bundle(
 ) -> Result<Response, Problem> {
     require_internal(params.audience.into(), "the bundle")?;
     let client = client.enter(&slug).await?;
-    let chunks = client.engine().download_bundle(client.session(), &slug).await?;
+    let chunks = client.engine().reports.download_bundle(client.session(), &slug).await?;
     Ok(respond("application/json", Body::from_stream(chunks)))
 }
 

@@ -35,7 +35,7 @@ pub(super) async fn assign_command_id(
     let (mut request, body) = copy_body(request).await?;
     let command_id =
         CommandId(digest(&[key.as_bytes(), request.uri().to_string().as_bytes(), &body]));
-    let (shared, key) = (client.engine().coordination(), format!("idempotency/{key}"));
+    let (shared, key) = (&client.engine().coordination, format!("idempotency/{key}"));
     let first: Option<CommandId> = shared.get(&key).await.map_err(engine::failed)?;
     if first.is_some_and(|first| first != command_id) {
         let detail = "this idempotency key was used for a different request";

@@ -7,7 +7,7 @@ use crate::operations::incidents::{Incident, check_source};
 use crate::paging::Pager;
 use crate::problem::Problem;
 use crate::schema::decode;
-use api::services::{Commands, Services};
+use api::services::WriteService;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use engine::{Engine, TokenHolder};
@@ -80,14 +80,14 @@ pub(super) async fn open_incident(
     Extension(command_id): Extension<CommandId>,
     JsonBody(body): JsonBody,
 ) -> Result<(StatusCode, Json<Incident>), Problem> {
-    let TokenHolder { engine, session, .. } = client.require_person()?;
+    let (engine, TokenHolder { session, .. }) = (client.engine(), client.require_person()?);
     let input: OpenIncident = decode(body)?;
     let command = Command::Incident(IncidentCommand::Open(NewIncident {
         title: input.title,
         severity: input.severity.unwrap_or(DEFAULT_SEVERITY),
         onset: input
             .onset
-            .map(|onset| TimeContext::new(engine.now()).parse("onset", &onset))
+            .map(|onset| TimeContext::new(engine.clock.now()).parse("onset", &onset))
             .transpose()?,
         description: input.description,
         labels: input.labels,
@@ -95,8 +95,8 @@ pub(super) async fn open_incident(
         solo: input.solo,
         private: input.private,
     }));
-    let slug = engine.create_incident(session, command_id, command).await?;
-    let (_, state, _) = engine.authorize_read(session, &slug).await?;
+    let slug = engine.writer.create_incident(session, command_id, command).await?;
+    let (_, state, _) = engine.access.authorize_read(session, &slug).await?;
     Ok((StatusCode::CREATED, Json(Incident::from_state(engine, &slug, &state)?)))
 }
 
@@ -105,7 +105,7 @@ pub(super) fn plan_streams(
     engine: &Engine,
     sources: Option<Vec<String>>,
 ) -> Result<Vec<NewStream>, Problem> {
-    let all = || engine.list_default_sources();
+    let all = || engine.access.list_default_sources();
     let plan = |source: String| {
         check_source(engine, &source)?;
         Ok(NewStream { name: source.clone(), source: Some(source), owner: None })

@@ -10,11 +10,11 @@ mod backoff;
 mod credentials;
 mod error;
 mod links;
-mod name;
-mod password;
-mod policy;
+pub(crate) mod name;
+pub(crate) mod password;
+pub(crate) mod policy;
 mod sessions;
-mod sso;
+pub(crate) mod sso;
 mod token;
 
 pub(crate) use alert_tokens::ALERT_TOKEN_PREFIX;
@@ -380,7 +380,7 @@ impl Auth {
         }
     }
 
-    async fn open_session(
+    pub(crate) async fn open_session(
         &self,
         actor: &ActorId,
         link: Option<String>,
@@ -450,6 +450,6 @@ fn nature_of(person: &Person) -> ActorKind {
     if person.agent { ActorKind::Agent } else { ActorKind::Person }
 }
 
-fn new_actor() -> ActorId {
+pub(crate) fn new_actor() -> ActorId {
     ActorId(Uuid::now_v7().to_string())
 }

@@ -6,7 +6,7 @@
 //! | A drill that a later one has replaced | None | None |
 //! | Any other | All but the simulated sources | Any source that they choose |
 
-use crate::Engine;
+use super::Access;
 use crate::requests::refusal::forbid;
 use api::error::ApiError;
 use ledger::model::state::State;
@@ -26,7 +26,7 @@ pub(crate) fn is_in_reach(source: &Source, state: &State) -> bool {
     !state.is_drill() || suits_incident(source, state)
 }
 
-impl Engine {
+impl Access {
     /// The sources of a new incident for which nobody has chosen any.
     pub fn list_default_sources(&self) -> Vec<String> {
         let blank = State::default();

@@ -1,25 +1,25 @@
 //! Decides who may reach a source: the owner of its stream, or whoever a query would make the
 //! owner, and only from the permitted groups at the identity provider.
 
+use super::Access;
 use crate::access::auth::shares_group;
-use crate::requests::actors::{display_name, signed_in};
+use crate::failed;
 use crate::requests::ids;
-use crate::requests::refusal::{forbid, refuse};
-use crate::{Engine, failed};
-use api::caller::{Caller, Session};
+use crate::requests::refusal::forbid;
+use api::caller::Caller;
 use api::error::ApiError;
 use ledger::access::authorization::{Act, may};
 use ledger::access::solo::plan_taking;
-use ledger::id::{ActorId, Slug, StreamKey};
+use ledger::id::{ActorId, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::command::{
     Command, EvidenceCommand, NewStream, NewTimelineEntry, TeamCommand, TimelineCommand,
     WatchCommand,
 };
-use ledger::model::event::{Event, Occurred, Precision, TeamEvent};
+use ledger::model::event::{Event, Occurred, Precision};
 use ledger::model::state::{EvidenceKind, State};
 
-impl Engine {
+impl Access {
     /// Must precede every request to a source on somebody's behalf. Guests and agents have the
     /// access of the account that admitted them.
     pub(crate) async fn authorize_source(
@@ -27,7 +27,7 @@ impl Engine {
         actor: &ActorId,
         source: &str,
     ) -> Result<(), ApiError> {
-        let Some(required) = self.find_source_groups(source) else { return Ok(()) };
+        let Some(required) = self.catalog.find_source_groups(source) else { return Ok(()) };
         let sponsor = self.auth.people.find_sponsor(actor).await.map_err(failed)?;
         let groups = self.auth.list_groups(&sponsor, self.clock.now()).await.map_err(failed)?;
         // Whoever can use the command line can also read the source's credentials.
@@ -43,14 +43,9 @@ impl Engine {
         Err(forbid(format!("could not query {source}"), &reason, hint))
     }
 
-    /// The groups that may query a source. `None` if everybody may.
-    pub(crate) fn find_source_groups(&self, source: &str) -> Option<&[String]> {
-        self.auth.oidc()?.source_groups.get(source).map(Vec::as_slice)
-    }
-
     /// Whether Inquest may store results of the source in this incident without being asked.
     pub(crate) fn may_store_unasked(&self, state: &State, source: &str) -> bool {
-        self.find_source_groups(source).is_none() || state.takes_restricted_results(source)
+        self.catalog.find_source_groups(source).is_none() || state.takes_restricted_results(source)
     }
 
     /// Whether a stream's source is restricted to groups that the actor is not in.
@@ -67,34 +62,6 @@ impl Engine {
             Err(ApiError::Refused { .. }) => Ok(true),
             authorized => authorized.map(|()| false),
         }
-    }
-
-    /// Refuses to give a stream to somebody who could not query it.
-    pub(crate) async fn check_new_owner(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        stream: &StreamKey,
-        owner: &ActorId,
-    ) -> Result<(), ApiError> {
-        let (ledger, state, names) = self.authorize_read(session, slug).await?;
-        // Only someone who coordinates, or may take over, learns about a colleague's access.
-        let actor = &signed_in(session)?.actor;
-        let takeover =
-            Command::Team(TeamCommand::HandOver { to: actor.id.clone(), streams_to: None });
-        if may(&state, actor, Act::Write(&takeover)).is_err() {
-            may(&state, actor, Act::MakeLink)?;
-        }
-        if state.members.contains_key(owner) && self.is_restricted(&state, owner, stream).await? {
-            let name = display_name(&names, owner);
-            let why = format!("{name} has no access to the source of the stream {stream}");
-            return Err(refuse("could not assign the stream", why, "Choose another owner for it."));
-        }
-        let assignment = Event::Team(TeamEvent::StreamOwned {
-            stream: stream.clone(),
-            owner: Some(owner.clone()),
-        });
-        self.check_new_owners(&ledger, &[assignment]).await
     }
 
     /// The events that make the author of a query the owner of its stream, if that has none.
@@ -181,6 +148,17 @@ impl Engine {
         };
         self.check_reach(state, source)?;
         self.authorize_source(&actor.id, source).await
+    }
+
+    pub(crate) async fn has_source_access(
+        &self,
+        actor: &ActorId,
+        source: &str,
+    ) -> Result<bool, ApiError> {
+        match self.authorize_source(actor, source).await {
+            Err(ApiError::Refused { .. }) => Ok(false),
+            authorized => authorized.map(|()| true),
+        }
     }
 }
 

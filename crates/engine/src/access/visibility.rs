@@ -1,16 +1,16 @@
 //! Decides which incidents a caller can see. Every read, list and write goes through this check.
 
-use crate::Engine;
+use super::Access;
 use crate::requests::ids;
 use api::caller::{Caller, Session};
 use api::error::ApiError;
 use ledger::access::authorization::Audience;
 use ledger::id::{LedgerId, Slug};
-use ledger::model::actor::{Actor, AuthMethod};
+use ledger::model::actor::AuthMethod;
 use ledger::model::command::{Command, TeamCommand};
 use ledger::model::state::State;
 
-impl Engine {
+impl Access {
     /// If this is false, the caller must be answered as if the incident did not exist.
     pub fn is_visible(&self, session: &Session, slug: &Slug, audience: &Audience) -> bool {
         session.only.as_ref().is_none_or(|only| only == slug)
@@ -20,7 +20,9 @@ impl Engine {
 
     /// Like [`authorize_incident`](Self::authorize_incident), for a ledger ID.
     pub async fn can_read(&self, session: &Session, ledger: &LedgerId) -> Result<bool, ApiError> {
-        let read = async { self.authorize_incident(session, &self.find_slug(ledger).await?).await };
+        let read = async {
+            self.authorize_incident(session, &self.incidents.find_slug(ledger).await?).await
+        };
         match read.await {
             Err(ApiError::Missing) => Ok(false),
             other => other.map(|_| true),

@@ -16,11 +16,11 @@ use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, LanePermit};
 use super::rule::Rule;
 use crate::parsing::StoredEvidence;
-use crate::queries::effects::series_of;
 use crate::queries::runs::RunRequest;
 use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::actors::system_caller;
 use crate::requests::ids;
+use crate::results::effects::series_of;
 use analysis_base::framework::registry::EvidenceStore;
 use analysis_base::metrics::episodes::{RuleMetric, is_exporter_label, tolerate_duplicates};
 use analysis_base::metrics::recovery::fill_absent_errors;
@@ -113,7 +113,7 @@ impl FirstLook {
         let mut rule = self.find_rule().await?;
         self.record_pasted_rule(&rule).await?;
         // A recording answers only the rule as it was written.
-        if self.engine.sources.is_live_source(&rule.target.source) {
+        if self.service.sources.is_live_source(&rule.target.source) {
             rule.condition = tolerate_duplicates(&rule.condition);
         }
         let started = self.firing.started;
@@ -127,7 +127,7 @@ impl FirstLook {
         timing.hidden_secs = lookback_secs;
 
         let permit = self.acquire_lane(&rule.target.source, Lane::Charts).await?;
-        if self.engine.sources.is_live_source(&rule.target.source)
+        if self.service.sources.is_live_source(&rule.target.source)
             && let Some(condition) = self.put_symptom_first(&rule).await
         {
             rule.condition = condition;
@@ -177,10 +177,10 @@ impl FirstLook {
     async fn date_new_errors(&self, measurement: &Measurement, chart: &Chart) -> Option<Micros> {
         let may_be_absent = fill_absent_errors(&measurement.text) != measurement.text;
         let onset = chart.estimate.filter(|onset| may_be_absent && onset.is_from_zero)?.at;
-        let state = self.engine.state(&self.ledger).await.ok()?;
+        let state = self.service.incidents.state(&self.ledger).await.ok()?;
         let end = chart.window.end.min(measurement.started.plus_secs(EVALUATION_SECS));
         let outages =
-            self.engine.follower().peek_outages(&self.ledger, &state, &self.opener, end).await?;
+            self.service.follower.peek_outages(&self.ledger, &state, &self.opener, end).await?;
         let just_before = onset.plus_secs(-measurement.lookback_secs)..onset;
         outages.iter().map(|outage| outage.began).rfind(|began| just_before.contains(began))
     }
@@ -203,7 +203,7 @@ impl FirstLook {
         rule: &Rule,
         measurement: &Measurement,
     ) -> Result<Chart, Skip> {
-        let source = self.engine.sources.find(&permit.source).ok_or(ApiError::Missing)?;
+        let source = self.service.sources.find(&permit.source).ok_or(ApiError::Missing)?;
         let policy = &source.config().policy;
         let allowed =
             policy.max_window_hours.map(|hours| i64::from(hours) * 3_600 - AFTERMATH_SECS);
@@ -230,12 +230,13 @@ impl FirstLook {
         measurement: &Measurement,
         secs_before: i64,
     ) -> Result<Chart, Skip> {
-        let now = self.engine.query_now(&*self.engine.state(&self.ledger).await?);
+        let now = self.service.times.query_now(&*self.service.incidents.state(&self.ledger).await?);
         let start = Micros::from_secs(measurement.started.secs() - secs_before);
         let secs = secs_before + AFTERMATH_SECS;
         let end = start.plus_secs(secs + self.measure_past_firing(permit, secs));
         let window = Window { start, end: end.min(now) };
-        let max_points = self.engine.find_source(&permit.source)?.max_points.min(MAX_POINTS);
+        let max_points =
+            self.service.catalog.find_source(&permit.source)?.max_points.min(MAX_POINTS);
         let step_secs = default_step(window, max_points);
         let spec = QuerySpec::promql_range(fill_absent_errors(&measurement.text), step_secs);
         let measurement = measurement.clone();
@@ -252,7 +253,7 @@ impl FirstLook {
     /// extended by them.
     fn measure_past_firing(&self, permit: &LanePermit, chart_secs: i64) -> i64 {
         let FiringAlert { started, ended, .. } = self.firing;
-        let source = self.engine.sources.find(&permit.source);
+        let source = self.service.sources.find(&permit.source);
         let max_hours = source.and_then(|source| source.config().policy.max_window_hours);
         let room = max_hours.map_or(i64::MAX, |hours| i64::from(hours) * 3_600 - chart_secs);
         let secs = ended.map_or(0, |ended| ended.secs() - started.secs());
@@ -281,7 +282,7 @@ impl FirstLook {
         let measurement = measurement.clone();
         let estimate =
             move |all: Vec<Series>| measurement.find_onset(&all, window.start, Some(&firing));
-        let state = self.engine.state(&self.ledger).await?;
+        let state = self.service.incidents.state(&self.ledger).await?;
         Ok(self.parse_series(&state, chart.id, estimate).await?.and_then(|onset| onset.healthy))
     }
 
@@ -293,12 +294,15 @@ impl FirstLook {
         query: Query,
         read: impl FnOnce(Vec<Series>) -> T + Send + 'static,
     ) -> Result<Read<T>, Skip> {
-        let Self { engine, ledger, .. } = self;
+        let Self { service, ledger, .. } = self;
         let submit = || async {
-            let state = engine.state(ledger).await?;
+            let state = service.incidents.state(ledger).await?;
             let Target { stream, source, .. } = rule.target.clone();
             let request = RunRequest::new(stream, source, query.clone());
-            engine.enqueue(&system_caller(), (ledger, &state), &ids::command(), request).await
+            service
+                .queries
+                .enqueue(&system_caller(), (ledger, &state), &ids::command(), request)
+                .await
         };
         let (id, state) = self.run_query(permit, submit).await?;
         let took_us = state.find_run(id).and_then(|run| run.answer()).map_or(0, |run| run.took_us);
@@ -312,9 +316,9 @@ impl FirstLook {
         id: EvidenceId,
         read: impl FnOnce(Vec<Series>) -> T + Send + 'static,
     ) -> Result<T, ApiError> {
-        let Self { engine, ledger, .. } = self;
+        let Self { service, ledger, .. } = self;
         let store: &dyn EvidenceStore =
-            &StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
+            &StoredEvidence { blobs: service.bodies.as_ref(), ledger, state };
         store.parse(id, |body| Some(read(series_of(body.response()?.1.data)))).await
     }
 }

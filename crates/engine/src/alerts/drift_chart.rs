@@ -1,6 +1,6 @@
 //! Loads the chart of a metric that drifted before its alert.
 
-use crate::Engine;
+use super::Alerts;
 use api::alerts::AlertChart;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
@@ -12,7 +12,7 @@ const MAX_POINTS: i64 = 200;
 /// The chart begins this many times the length of the drift before it, to show the usual range.
 const LEAD_IN_FACTOR: i64 = 4;
 
-impl Engine {
+impl Alerts {
     /// `None` without a drift, or if its evidence cannot be read. That page then gives the reason.
     pub(super) async fn load_drift_chart(
         &self,
@@ -20,7 +20,8 @@ impl Engine {
         state: &State,
     ) -> Option<AlertChart> {
         let (drift, alert) = (state.find_drift()?, state.alert()?);
-        let stored = self.load_chart(ledger, state, drift.chart.into(), true, None).await.ok()?;
+        let stored =
+            self.charts.load_chart(ledger, state, drift.chart.into(), true, None).await.ok()?;
         let drift_secs = alert.started.secs() - drift.began.secs();
         let start = drift.began.plus_secs(-LEAD_IN_FACTOR * drift_secs);
         let mut points = stored.list_samples().pop()?;
@@ -30,7 +31,7 @@ impl Engine {
         chart.fires_below = alert.recovery == Some(Direction::Up);
         chart.points = keep_worst(&points, chart.fires_below)?;
         // The history's query wraps the metric, which can hide its unit.
-        let recent = self.summarize_alert_chart(ledger, state).await.ok().flatten();
+        let recent = self.charts.summarize_alert_chart(ledger, state).await.ok().flatten();
         chart.unit = recent.map_or_else(|| stored.unit().to_owned(), |recent| recent.unit);
         chart.threshold = alert.threshold.and_then(|text| text.parse().ok());
         chart.is_level = alert.level.is_some();

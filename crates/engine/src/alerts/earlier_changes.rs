@@ -44,20 +44,23 @@ impl FirstLook {
     }
 
     async fn submit_search(&self, target: &Target, start: Micros) -> Result<RunStarted, ApiError> {
-        let Self { engine, ledger, .. } = self;
-        let state = engine.state(ledger).await?;
+        let Self { service, ledger, .. } = self;
+        let state = service.incidents.state(ledger).await?;
         let origin =
             Start::find_origin(&state).unwrap_or(Start::new(StartKind::FirstEpisode, start));
-        let configured = engine.sources.find(&target.source);
+        let configured = service.sources.find(&target.source);
         let max_hours = configured.and_then(|source| source.config().policy.max_window_hours);
         let max_late_secs = i64::from(max_hours.unwrap_or(u32::MAX)) * MAX_LATE_SECS_PER_HOUR;
-        let end =
-            start.plus_secs(origin.error_secs().min(max_late_secs)).min(engine.query_now(&state));
+        let end = start
+            .plus_secs(origin.error_secs().min(max_late_secs))
+            .min(service.times.query_now(&state));
         let matchers = state.scope().write_matchers_for(&target.source);
         let query = EarlierSearch::new(Window { start, end }, matchers).to_query()?;
         let (caller, command_id) = (system_caller(), ids::command());
-        let source =
-            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
+        let source = service
+            .queries
+            .open_source(&caller, (ledger, &state), &command_id, &target.stream)
+            .await?;
         source.for_analysis(NAME).submit("", query).await
     }
 }

@@ -1,13 +1,15 @@
 //! Records the end of a first look and what it left out, even if the server that ran it is gone.
 
+use super::Alerts;
 use super::chart::list_earlier_onset_events;
 use super::first_look::{Skip, name_lease};
 use super::ranking::Ranking;
+use crate::caches::Derived;
+use crate::failed;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::tasks::Rounds;
-use crate::{Engine, failed};
 use api::changes::ScanStatus;
 use api::error::ApiError;
 use evidence::display::shorten;
@@ -54,51 +56,50 @@ pub(super) fn explain_stop(status: FirstLookStatus) -> Option<String> {
     Some(format!("The first look ended early: {why}."))
 }
 
-impl Engine {
+impl Alerts {
     /// Takes over the first looks that no live server is running, until this server begins to stop.
     pub(crate) async fn end_lost_first_looks(self, rounds: Rounds) {
         let search = async {
             loop {
-                for ledger in self.0.summaries.list_running_first_looks() {
+                for ledger in self.summaries.list_running_first_looks() {
                     // A failure is logged, and the next round tries again.
                     let _ = self.take_over_if_lost(ledger).await;
                 }
                 rounds.wait().await;
             }
         };
-        self.tasks().stopping().run_until_cancelled(search).await;
+        self.tasks.stopping().run_until_cancelled(search).await;
     }
 
     /// A running first look whose lease nobody holds has lost its server. It runs again or ends.
     async fn take_over_if_lost(&self, ledger: LedgerId) -> Result<(), ApiError> {
         let name = name_lease(&ledger);
-        if self.coordination().is_held(&name).await.map_err(failed)? {
+        if self.coordination.is_held(&name).await.map_err(failed)? {
             return Ok(());
         }
         // Without this lock, one server could end the first look that another has just started again.
-        let turn =
-            self.coordination().try_lock(&format!("{name}/takeover")).await.map_err(failed)?;
-        if turn.is_none() || self.coordination().is_held(&name).await.map_err(failed)? {
+        let turn = self.coordination.try_lock(&format!("{name}/takeover")).await.map_err(failed)?;
+        if turn.is_none() || self.coordination.is_held(&name).await.map_err(failed)? {
             return Ok(());
         }
         // A lease is released after the end is recorded, so the state must be read second.
-        let state = self.state(&ledger).await?;
+        let state = self.incidents.state(&ledger).await?;
         if !state.is_first_look_running() {
-            self.0.summaries.invalidate(&ledger);
+            self.summaries.forget(&ledger);
             return Ok(());
         }
-        let lease = self.coordination().hold(&name).await.map_err(failed)?;
+        let lease = self.coordination.hold(&name).await.map_err(failed)?;
         match Box::pin(self.resume_first_look(&ledger, &state)).await {
             Ok(Some(first_look)) => {
-                self.tasks().spawn("first_look", first_look.run(lease));
+                self.tasks.spawn("first_look", first_look.run(lease));
                 return Ok(());
             }
             Ok(None) => {}
             Err(error) => tracing::warn!(%ledger, %error, "could not run a first look again"),
         }
-        let engine = self.clone();
-        self.tasks().spawn("first_look", async move {
-            engine
+        let service = self.clone();
+        self.tasks.spawn("first_look", async move {
+            service
                 .end_first_look(&ledger, FirstLookStatus::ServerStopped, &Omissions::default())
                 .await;
             drop(lease);
@@ -116,7 +117,7 @@ impl Engine {
     ) {
         while let Err(error) = self.try_end(ledger, status, omissions).await {
             tracing::warn!(%ledger, %error, "could not record the end of a first look yet");
-            self.tasks().pause(RETRY_DELAY).await;
+            self.tasks.pause(RETRY_DELAY).await;
         }
     }
 
@@ -129,8 +130,8 @@ impl Engine {
         omissions: &Omissions,
     ) -> Result<(), ApiError> {
         let author = ids::SYSTEM.into();
-        self.record_events(ledger, &author, list_cancellations).await?;
-        let mut state = self.state(ledger).await?;
+        self.incidents.record_events(ledger, &author, list_cancellations).await?;
+        let mut state = self.incidents.state(ledger).await?;
         if !state.is_first_look_running() {
             return Ok(());
         }
@@ -139,9 +140,9 @@ impl Engine {
             && !list_earlier_onset_events(&state, error_starts).is_empty()
         {
             let derive = |latest: &State| list_earlier_onset_events(latest, error_starts);
-            self.record_events(ledger, &author, derive).await?;
+            self.incidents.record_events(ledger, &author, derive).await?;
             // Rank again, because the leads say how long before the onset each change came.
-            state = self.state(ledger).await?;
+            state = self.incidents.state(ledger).await?;
             ranking = self.rank_in_time(ledger, &state).await;
         }
         let derive = |latest: &State| {
@@ -167,12 +168,11 @@ impl Engine {
             }
             events
         };
-        self.record_events(ledger, &author, derive).await
+        self.incidents.record_events(ledger, &author, derive).await
     }
 
     async fn rank_in_time(&self, ledger: &LedgerId, state: &State) -> Result<Ranking, ApiError> {
-        let ranking =
-            self.tasks().timeout(MAX_WAIT_FOR_LEADS, self.rank_leads(ledger, state)).await;
+        let ranking = self.tasks.timeout(MAX_WAIT_FOR_LEADS, self.rank_leads(ledger, state)).await;
         ranking.unwrap_or_else(|_| {
             Err(refuse("could not rank the leads", "the server was busy", "Open What changed."))
         })

@@ -23,14 +23,11 @@ mod playbooks;
 mod scope;
 mod traced_calls;
 
+use super::Alerts;
 use super::ending::Omissions;
-use super::lanes::Lanes;
-use super::ranking::Ranker;
 use super::rule::Rule;
-use super::scope::Listings;
-use super::windows::RecentWindows;
+use crate::failed;
 use crate::requests::ids;
-use crate::{Engine, failed};
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::import::paste::FiringAlert;
@@ -57,17 +54,8 @@ const RANKING_DELAY: Duration = Duration::from_millis(500);
 /// The delay before trying again to load the incident.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-/// What the first looks of one server share.
-#[derive(Default)]
-pub(crate) struct FirstLooks {
-    pub(super) lanes: Lanes,
-    pub(super) windows: RecentWindows,
-    pub(super) ranker: Ranker,
-    pub(super) listings: Listings,
-}
-
 pub(super) struct FirstLook {
-    pub engine: Engine,
+    pub service: Alerts,
     pub ledger: LedgerId,
     /// The first look uses only the sources that this account may use.
     pub opener: ActorId,
@@ -117,7 +105,7 @@ impl std::fmt::Display for Skip {
     }
 }
 
-impl Engine {
+impl Alerts {
     /// Returns `false` if the incident already has an alert. Of several servers, only one finds
     /// none.
     pub(super) async fn record_alert(
@@ -125,7 +113,7 @@ impl Engine {
         ledger: &LedgerId,
         alert: &Alert,
     ) -> Result<bool, ApiError> {
-        let declared = Box::pin(self.find_declared_scope(ledger, alert)).await?;
+        let declared = Box::pin(self.analyses.find_declared_scope(ledger, alert)).await?;
         let is_first = AtomicBool::new(false);
         let derive = |state: &State| {
             let has_none = state.alert().is_none();
@@ -137,7 +125,7 @@ impl Engine {
             let scope = declared.iter().filter(|_| state.find_recorded_scope().is_none());
             scope.map(|scope| scope.to_event()).chain(alert.list_first_events(state)).collect()
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
         Ok(is_first.into_inner())
     }
 }
@@ -147,9 +135,9 @@ pub(super) fn name_lease(ledger: &LedgerId) -> String {
 }
 
 impl FirstLook {
-    pub fn new(engine: Engine, ledger: LedgerId, opener: ActorId, firing: FiringAlert) -> Self {
+    pub fn new(service: Alerts, ledger: LedgerId, opener: ActorId, firing: FiringAlert) -> Self {
         Self {
-            engine,
+            service,
             ledger,
             opener,
             firing,
@@ -165,10 +153,10 @@ impl FirstLook {
     /// Records the alert, and runs in the background unless the incident already had one.
     pub async fn start(self, mut alert: Alert) -> Result<(), ApiError> {
         alert.ended = self.firing.ended;
-        let lease = self.engine.coordination().hold(&name_lease(&self.ledger)).await;
+        let lease = self.service.coordination.hold(&name_lease(&self.ledger)).await;
         let lease = lease.map_err(failed)?;
-        if self.engine.record_alert(&self.ledger, &alert).await? {
-            self.engine.tasks().clone().spawn("first_look", self.run(lease));
+        if self.service.record_alert(&self.ledger, &alert).await? {
+            self.service.tasks.clone().spawn("first_look", self.run(lease));
         }
         Ok(())
     }
@@ -178,16 +166,16 @@ impl FirstLook {
         // again or ends it, and can still post to the chat.
         let status = tokio::select! {
             biased;
-            () = self.engine.tasks().stopping().cancelled() => return,
+            () = self.service.tasks.stopping().cancelled() => return,
             interruption = self.wait_for_interruption() => match interruption {
                 Some(status) => status,
                 None => return,
             },
-            () = self.engine.tasks().deadline(MAX_WORK) => FirstLookStatus::TimedOut,
+            () = self.service.tasks.deadline(MAX_WORK) => FirstLookStatus::TimedOut,
             () = Initiator::Inquest.scope(Box::pin(self.work())) => FirstLookStatus::Finished,
         };
         let omissions = std::mem::take(&mut *self.omissions());
-        self.engine.end_first_look(&self.ledger, status, &omissions).await;
+        self.service.end_first_look(&self.ledger, status, &omissions).await;
     }
 
     /// `None` if the incident was deleted, or another server has ended the first look.
@@ -196,10 +184,12 @@ impl FirstLook {
             !state.is_first_look_running() || state.find_first_look_interruption().is_some()
         };
         loop {
-            if let Ok(state) = self.engine.wait_until(&self.ledger, &is_over, pending()).await {
+            if let Ok(state) =
+                self.service.incidents.wait_until(&self.ledger, &is_over, pending()).await
+            {
                 return state.find_first_look_interruption();
             }
-            self.engine.tasks().pause(RETRY_DELAY).await;
+            self.service.tasks.pause(RETRY_DELAY).await;
         }
     }
 
@@ -274,15 +264,15 @@ impl FirstLook {
     async fn keep_publishing_leads(&self) {
         loop {
             self.scan_ended.notified().await;
-            self.engine.tasks().pause(RANKING_DELAY).await;
+            self.service.tasks.pause(RANKING_DELAY).await;
             self.publish_leads().await;
         }
     }
 
     async fn publish_leads(&self) {
         let publish = async {
-            let state = self.engine.state(&self.ledger).await?;
-            let ranking = self.engine.rank_leads(&self.ledger, &state).await?;
+            let state = self.service.incidents.state(&self.ledger).await?;
+            let ranking = self.service.rank_leads(&self.ledger, &state).await?;
             self.record(|_| vec![ranking.leads.to_event()]).await
         };
         // The end of the first look ranks them again, and reports a failure.
@@ -296,7 +286,7 @@ impl FirstLook {
     ) -> Result<(), ApiError> {
         let if_permitted =
             |state: &State| if state.permits_first_look() { derive(state) } else { Vec::new() };
-        self.engine.record_events(&self.ledger, &ids::SYSTEM.into(), if_permitted).await
+        self.service.incidents.record_events(&self.ledger, &ids::SYSTEM.into(), if_permitted).await
     }
 
     pub(crate) fn omissions(&self) -> MutexGuard<'_, Omissions> {

@@ -5,9 +5,10 @@
 //! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
 //! three failures in a row, the others send nothing, until a minute has passed.
 
+use super::Alerts;
 use super::first_look::{FirstLook, Skip};
+use crate::failed;
 use crate::queries::admission::is_queue_busy;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::reading::Reason;
@@ -100,7 +101,7 @@ struct Failures {
 
 /// A first look's place at the front of a lane, until it is dropped.
 pub(super) struct LanePermit {
-    pub engine: Engine,
+    pub service: Alerts,
     pub source: String,
     lane: Lane,
     _permit: OwnedSemaphorePermit,
@@ -110,16 +111,19 @@ impl FirstLook {
     pub(super) async fn acquire_lane(&self, source: &str, lane: Lane) -> Result<LanePermit, Skip> {
         // The list of rules only identifies the alert's own, without which it cannot be followed.
         if lane != Lane::Rules
-            && !self.engine.may_store_unasked(&*self.engine.state(&self.ledger).await?, source)
+            && !self
+                .service
+                .access
+                .may_store_unasked(&*self.service.incidents.state(&self.ledger).await?, source)
         {
             let why = format!("only somebody with access to {source} can share its results");
             return Err(Skip::Because(why));
         }
-        self.engine.authorize_source(&self.opener, source).await?;
-        let queue = self.engine.0.first_looks.lanes.find(source, lane);
+        self.service.access.authorize_source(&self.opener, source).await?;
+        let queue = self.service.memory.lanes.find(source, lane);
         let permit = queue.acquire_owned().await.map_err(failed)?;
         Ok(LanePermit {
-            engine: self.engine.clone(),
+            service: self.service.clone(),
             source: source.to_owned(),
             lane,
             _permit: permit,
@@ -135,10 +139,10 @@ impl FirstLook {
     where
         Submitting: Future<Output = Result<RunStarted, ApiError>>,
     {
-        let began = self.engine.clock.now();
+        let began = self.service.clock.now();
         let id = permit.submit_when_admitted(submit).await?;
         let has_ended = |state: &State| !state.is_pending(id);
-        let state = self.engine.wait_until(&self.ledger, &has_ended, pending()).await?;
+        let state = self.service.incidents.wait_until(&self.ledger, &has_ended, pending()).await?;
         let failure = match &state.find_run(id).ok_or(ApiError::Missing)?.progress {
             Progress::Answered(answer) => {
                 // A copy of another first look's response says nothing about the source now, so it
@@ -176,13 +180,13 @@ impl LanePermit {
                 Err(error) if !is_queue_busy(&error) => return Err(error.into()),
                 Err(_) => {}
             }
-            self.engine.tasks().pause(BUSY_DELAY).await;
+            self.service.tasks.pause(BUSY_DELAY).await;
         }
     }
 
     /// Fails if the source is stressed, paused or left alone. Must precede every request.
     pub async fn check_source(&self) -> Result<(), Skip> {
-        let sources = &self.engine.sources;
+        let sources = &self.service.sources;
         sources.refresh_modes().await;
         if sources.is_stressed(&self.source) {
             return Err(Skip::because(format!("{} is stressed or paused", self.source)));
@@ -197,9 +201,9 @@ impl LanePermit {
     async fn is_resting(&self, lane: Lane) -> bool {
         let key = lane.name_failures(&self.source);
         // An error counts as no failures: without the database, no query can be recorded either.
-        let failures: Failures = self.engine.coordination().get(&key).await.unwrap_or_default();
+        let failures: Failures = self.service.coordination.get(&key).await.unwrap_or_default();
         failures.count >= lane.max_failures()
-            && is_recent(failures.last, REST_SECS, self.engine.clock.now())
+            && is_recent(failures.last, REST_SECS, self.service.clock.now())
     }
 
     /// A partial result and an error in the query show neither that the source works nor that it
@@ -220,7 +224,7 @@ impl LanePermit {
     }
 
     pub(crate) async fn count_failure(&self) {
-        let last = self.engine.clock.now();
+        let last = self.service.clock.now();
         self.update_failures(|failures| {
             *failures = Failures { count: failures.count.saturating_add(1), last };
         })
@@ -230,7 +234,7 @@ impl LanePermit {
     async fn update_failures(&self, change: impl Fn(&mut Failures) + Send + Sync) {
         let key = self.lane.name_failures(&self.source);
         let change = |failures: &mut Failures, _: &[ServerId]| change(failures);
-        if let Err(error) = self.engine.coordination().update(&key, FAILURE_RETENTION, change).await
+        if let Err(error) = self.service.coordination.update(&key, FAILURE_RETENTION, change).await
         {
             tracing::warn!(source = self.source, %error, "could not count a source's failures");
         }

@@ -3,12 +3,13 @@
 //! The crossings of its result are recorded at once. If that result is PromQL on a live source, the
 //! level then takes the path of a pasted alert: it gets a first look, and is read like a rule.
 
+use super::Alerts;
 use super::first_look::{FirstLook, name_lease};
+use crate::failed;
 use crate::parsing::hold_memory;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
 use analysis_base::metrics::episode_comparison::find_crossings;
 use api::error::ApiError;
 use evidence::display::format_count;
@@ -33,14 +34,14 @@ const MAX_TEXT_CHARS: usize = 80;
 /// second would cross any level by chance.
 const SHORT_EPISODE_SECS: i64 = 300;
 
-impl Engine {
+impl Alerts {
     pub(super) async fn record_level(
         &self,
         actor: &Actor,
         ledger: &LedgerId,
         choice: LevelChoice,
     ) -> Result<CommandResult, ApiError> {
-        let earlier = self.state(ledger).await?;
+        let earlier = self.incidents.state(ledger).await?;
         check_incident(&earlier, actor)?;
         check_texts(&choice)?;
         let crossings = self.read_crossings(ledger, &earlier, &choice).await?;
@@ -56,9 +57,9 @@ impl Engine {
             Err(_) => Vec::new(),
         };
         // A reading of the earlier level must not be carried on under the new one.
-        let _reading = self.follower().restart_readings(ledger).await?;
-        self.record_events(ledger, &actor.id, derive).await?;
-        let state = self.state(ledger).await?;
+        let _reading = self.follower.restart_readings(ledger).await?;
+        self.incidents.record_events(ledger, &actor.id, derive).await?;
+        let state = self.incidents.state(ledger).await?;
         check(&state)?;
         let level = state.find_level().ok_or(ApiError::Missing)?;
 
@@ -71,7 +72,11 @@ impl Engine {
         };
         let count = format_count(crossings.episodes.len(), "episode");
         let hint = Some(format!("{}: {count}. {outlook}", level.describe()));
-        Ok(CommandResult { seq: self.state(ledger).await?.seq, hint, ..CommandResult::default() })
+        Ok(CommandResult {
+            seq: self.incidents.state(ledger).await?.seq,
+            hint,
+            ..CommandResult::default()
+        })
     }
 
     async fn read_crossings(
@@ -84,7 +89,15 @@ impl Engine {
         let unit = state.find_unit(id).map(str::to_owned);
         let find = move |signals| find_crossings(&signals, &choice, unit.as_deref());
         let shortest = Window { start: Micros(0), end: Micros::from_secs(SHORT_EPISODE_SECS) };
-        match hold_memory(self.analyze_signals(ledger, state, id, vec![shortest], find)).await {
+        match hold_memory(self.calculations.analyze_signals(
+            ledger,
+            state,
+            id,
+            vec![shortest],
+            find,
+        ))
+        .await
+        {
             Err(ApiError::Refused { refusal }) => {
                 Err(refuse(OPERATION, refusal.why, &refusal.todo))
             }
@@ -102,7 +115,8 @@ impl Engine {
         let run = (state.find_run(level.choice.evidence))
             .filter(|run| run.query.ask.is_promql() && self.sources.is_live_source(&run.source))
             .ok_or("only PromQL on a live source can be followed")?;
-        self.authorize_source(actor, &run.source)
+        self.access
+            .authorize_source(actor, &run.source)
             .await
             .map_err(|_| "you may not query its source")?;
         if state.find_first_look_interruption().is_some() {
@@ -130,7 +144,7 @@ impl Engine {
         level: &ChartLevel,
         firing: FiringAlert,
     ) -> Result<(), ApiError> {
-        let lease = self.coordination().hold(&name_lease(ledger)).await.map_err(failed)?;
+        let lease = self.coordination.hold(&name_lease(ledger)).await.map_err(failed)?;
         let has_started = AtomicBool::new(false);
         let derive = |state: &State| {
             let may_start =
@@ -142,7 +156,7 @@ impl Engine {
                 Vec::new()
             }
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
         if !has_started.into_inner() {
             return Err(refuse(
                 "could not follow the level",
@@ -152,7 +166,7 @@ impl Engine {
         }
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let first_look = FirstLook::new(self.clone(), ledger.clone(), actor.id.clone(), firing);
-        self.tasks().spawn("first_look", first_look.run(lease));
+        self.tasks.spawn("first_look", first_look.run(lease));
         Ok(())
     }
 }

@@ -56,9 +56,9 @@ impl FirstLook {
     /// `None` unless this first look has charted a live rule, and could read and record its history.
     /// Most incidents need none, so a failure is not among the omissions.
     pub(super) async fn look_back(&self) -> Option<Lookback> {
-        let is_live = |rule: &&Rule| self.engine.sources.is_live_source(&rule.target.source);
+        let is_live = |rule: &&Rule| self.service.sources.is_live_source(&rule.target.source);
         let rule = self.charted_rule.get().filter(is_live)?;
-        let read = self.engine.tasks().timeout(MAX_TIME, self.read_lookback(rule)).await.ok()?;
+        let read = self.service.tasks.timeout(MAX_TIME, self.read_lookback(rule)).await.ok()?;
         let log = |skip: &Skip| tracing::debug!(ledger = %self.ledger, %skip, "read no history");
         let lookback = read.inspect_err(log).ok()?;
         self.record(|_| vec![lookback.to_event()]).await.ok()?;
@@ -66,10 +66,10 @@ impl FirstLook {
     }
 
     async fn read_lookback(&self, rule: &Rule) -> Result<Lookback, Skip> {
-        let Self { engine, ledger, firing, .. } = self;
+        let Self { service, ledger, firing, .. } = self;
         let source = &rule.target.source;
         let permit = self.acquire_lane(source, Lane::Lookbacks).await?;
-        let state = engine.state(ledger).await?;
+        let state = service.incidents.state(ledger).await?;
         let (alert, alert_chart) =
             state.alert().zip(state.find_alert_chart()).ok_or(ApiError::Missing)?;
         let labels = alert.labels.unwrap_or_default();
@@ -81,7 +81,7 @@ impl FirstLook {
             LookbackReader { first_look: self, permit, alert_chart, has_spare_query: true };
         let counts = reader.run(SERIES_COUNT_TITLE, narrowed.write_series_count()).await??;
         let plan =
-            narrowed.plan(&counts.series, engine.follower().find_limits(source, &BTreeMap::new()));
+            narrowed.plan(&counts.series, service.follower.find_limits(source, &BTreeMap::new()));
         let mut plan = plan.ok_or(Shortfall::SourceLimit)?;
         let mut chart = reader.read(CHART_TITLE, &mut plan, LookbackPlan::write_chart).await?;
         let firings = reader.read_firings(&mut plan, &chart).await?;
@@ -157,20 +157,23 @@ impl LookbackReader<'_> {
         title: &'static str,
         query: Query,
     ) -> Result<Result<Answer, Shortfall>, Skip> {
-        let FirstLook { engine, ledger, .. } = self.first_look;
+        let FirstLook { service, ledger, .. } = self.first_look;
         let submit = || async {
-            let state = engine.state(ledger).await?;
+            let state = service.incidents.state(ledger).await?;
             let mut request = RunRequest::beside(&state, self.alert_chart, query.clone())?;
             request.link = Some(RunLink::ProbeOf(self.alert_chart));
             request.describe = Some(Box::new(move |id: EvidenceId| {
                 Event::Item(ItemEvent::Titled { item: id.into(), title: title.to_owned() })
             }));
-            engine.enqueue(&system_caller(), (ledger, &state), &ids::command(), request).await
+            service
+                .queries
+                .enqueue(&system_caller(), (ledger, &state), &ids::command(), request)
+                .await
         };
         let id = self.permit.submit_when_admitted(submit).await?;
         let has_ended = |state: &State| !state.is_pending(id);
-        let ending = engine.wait_until(ledger, &has_ended, pending());
-        let Ok(state) = engine.tasks().timeout(MAX_QUERY_TIME, ending).await else {
+        let ending = service.incidents.wait_until(ledger, &has_ended, pending());
+        let Ok(state) = service.tasks.timeout(MAX_QUERY_TIME, ending).await else {
             self.first_look
                 .record(|state| cancel_slow_query(state, id).into_iter().collect::<Vec<_>>())
                 .await?;

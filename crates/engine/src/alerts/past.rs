@@ -4,59 +4,26 @@
 //! `opening` turns a chosen episode into Alertmanager's JSON, which starts the usual first look.
 
 mod episodes;
-mod filter;
-mod opening;
-mod rows;
+pub(crate) mod filter;
+pub(crate) mod opening;
+pub(crate) mod rows;
 mod subjects;
 
-use crate::tasks::spawn_blocking;
-use crate::{Engine, failed};
-use api::alerts::{AlertSource, PastAlerts};
-use api::caller::Session;
+use super::Alerts;
+use api::alerts::AlertSource;
 use api::error::ApiError;
 use evidence::display::{format_count, shorten};
 use evidence::reading::Reason;
-use filter::Filter;
 use ledger::id::ActorId;
 use sources::alert_history::{AlertHistory, name_rule};
-use std::time::Duration;
 
-/// However many people open the page, a source is asked for what is new only this often.
-const REUSE_TIME: Duration = Duration::from_secs(30);
 /// The limit on a source's error message, which may quote a whole query.
-const MAX_DETAIL_CHARS: usize = 200;
+pub(crate) const MAX_DETAIL_CHARS: usize = 200;
 
-impl Engine {
-    pub(super) async fn read_past_alerts(
-        &self,
-        session: &Session,
-        filter: &str,
-    ) -> Result<PastAlerts, ApiError> {
-        let me = &self.require_account(session, "could not list the alerts")?.actor.id;
-        let mut histories = Vec::new();
-        for name in &self.list_default_sources() {
-            if self.may_query(me, name).await?
-                && let Some(history) = self.sources.read_alert_history(name, REUSE_TIME)
-            {
-                histories.push((name.clone(), history));
-            }
-        }
-        let mut list = PastAlerts { now: self.clock.now(), ..PastAlerts::default() };
-        let (sources, filter) = (self.sources.clone(), Filter::parse(filter));
-        let arrange = move || {
-            for (source, history) in &histories {
-                list.sources.push(describe_source(source, history));
-                rows::add_rows(&mut list, source, history, &sources.roles(source), &filter);
-            }
-            list.omitted_rows = rows::keep_first_rows(&mut list.rows, list.now);
-            list
-        };
-        spawn_blocking(arrange).await.map_err(failed)
-    }
-
+impl Alerts {
     /// A failure of the check is an error, so that it never looks like a source without alerts.
-    async fn may_query(&self, actor: &ActorId, source: &str) -> Result<bool, ApiError> {
-        match self.authorize_source(actor, source).await {
+    pub(crate) async fn may_query(&self, actor: &ActorId, source: &str) -> Result<bool, ApiError> {
+        match self.access.authorize_source(actor, source).await {
             Ok(()) => Ok(true),
             Err(ApiError::Refused { .. }) => Ok(false),
             Err(error) => Err(error),
@@ -64,7 +31,14 @@ impl Engine {
     }
 }
 
-fn describe_source(name: &str, history: &AlertHistory) -> AlertSource {
+pub(crate) fn explain(reason: &Reason) -> String {
+    match reason.detail.trim() {
+        "" => reason.what.clone(),
+        detail => format!("{} ({})", reason.what, shorten(detail, MAX_DETAIL_CHARS)),
+    }
+}
+
+pub(crate) fn describe_source(name: &str, history: &AlertHistory) -> AlertSource {
     let mut source = AlertSource::default();
     (source.name, source.covered) = (name.to_owned(), history.covered);
     source.is_reading = history.is_reading;
@@ -102,11 +76,4 @@ fn describe_source(name: &str, history: &AlertHistory) -> AlertSource {
         notes.push(format!("{name} has no alerts in its ALERTS series for the last two weeks."));
     }
     source
-}
-
-fn explain(reason: &Reason) -> String {
-    match reason.detail.trim() {
-        "" => reason.what.clone(),
-        detail => format!("{} ({})", reason.what, shorten(detail, MAX_DETAIL_CHARS)),
-    }
 }

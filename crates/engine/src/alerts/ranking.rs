@@ -1,8 +1,10 @@
 //! Runs the analysis of "What changed" on the scans of a first look.
 
-use super::leads::Leads;
+use super::Alerts;
+use crate::analyses::leads::Leads;
+use crate::caches::Derived;
+use crate::failed;
 use crate::parsing::{has_read_all, hold_memory, require_reads};
-use crate::{Engine, failed};
 use api::analyses::Params;
 use api::changes::{ChangesView, NAME, ScanStatus, ServiceState, ServicesView, SignalKind};
 use api::error::ApiError;
@@ -49,16 +51,16 @@ impl Ranker {
     }
 }
 
-impl Engine {
+impl Alerts {
     /// Runs the analysis of "What changed" on the scans so far.
     pub(super) async fn rank_leads(
         &self,
         ledger: &LedgerId,
         state: &State,
     ) -> Result<Ranking, ApiError> {
-        let _permit = self.0.first_looks.ranker.permits.acquire().await.map_err(failed)?;
-        let analysis = self.registry().find(NAME).ok_or(ApiError::Missing)?;
-        let context = self.open_context(ledger, state);
+        let _permit = self.memory.ranker.permits.acquire().await.map_err(failed)?;
+        let analysis = self.analyzer.registry().find(NAME).ok_or(ApiError::Missing)?;
+        let context = self.analyzer.open_context(ledger, state);
         let params = Params::default();
         let analyze = async {
             let details = analysis.analyze(&context, &params).await?.details;
@@ -88,7 +90,7 @@ impl Engine {
         if state.first_look_status().is_some() || status == FirstLookStatus::Running {
             return Ok(Leads::of(state));
         }
-        let ranker = &self.0.first_looks.ranker;
+        let ranker = &self.memory.ranker;
         let key = (ledger.clone(), state.redactions.len());
         let known = ranker.unrecorded().get(&key).cloned();
         if let Some(leads) = known.filter(|leads| leads.is_known_at(state)) {
@@ -99,10 +101,6 @@ impl Engine {
             ranker.unrecorded().entry(key).or_insert_with(|| ranking.leads.clone());
         }
         Ok(Some(ranking.leads))
-    }
-
-    pub(crate) fn forget_leads(&self, ledger: &LedgerId) {
-        self.0.first_looks.ranker.unrecorded().retain(|(own, _), _| own != ledger);
     }
 }
 
@@ -125,4 +123,10 @@ fn list_error_starts(changes: &ChangesView, rows: &ServicesView) -> Vec<Micros> 
         }
     }
     starts
+}
+
+impl Derived for Ranker {
+    fn forget(&self, ledger: &LedgerId) {
+        self.unrecorded().retain(|(own, _), _| own != ledger);
+    }
 }

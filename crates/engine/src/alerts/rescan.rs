@@ -1,15 +1,16 @@
 //! Starts a first look later, or repeats its scans for another time, when a person asks for that.
 //! Also runs a first look again whose server stopped.
 
+use super::Alerts;
 use super::ending::list_cancellations;
 use super::first_look::{FirstLook, name_lease};
 use crate::access::source_access::authorize_contributor;
+use crate::failed;
 use crate::parsing::parse_evidence;
 use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
 use api::caller::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
@@ -35,18 +36,18 @@ fn choose_origin_windows(state: &State) -> Result<Windows, ApiError> {
         .ok_or_else(|| explain("no healthy period was found before the fault"))
 }
 
-impl Engine {
+impl Alerts {
     pub(super) async fn rescan(
         &self,
         session: &Session,
         slug: &Slug,
         period: ScanPeriod,
     ) -> Result<(), ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
+        let (service, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
-        let start = async move { engine.restart_first_look(&actor, ledger, &state, period).await };
-        self.tasks().spawn("first_look", start).await.map_err(failed)?
+        let start = async move { service.restart_first_look(&actor, ledger, &state, period).await };
+        self.tasks.spawn("first_look", start).await.map_err(failed)?
     }
 
     /// Does nothing while a first look is running. The first look uses only the sources that the
@@ -72,7 +73,7 @@ impl Engine {
             ScanPeriod::Latest => self.list_withheld_sources(state, &actor.id).await?,
             ScanPeriod::Origin | ScanPeriod::Scanned => Vec::new(),
         };
-        let lease = self.coordination().hold(&name_lease(&ledger)).await.map_err(failed)?;
+        let lease = self.coordination.hold(&name_lease(&ledger)).await.map_err(failed)?;
         let deadline = self.clock.now().plus_secs(MAX_FIRST_LOOK_SECS);
         let has_started = AtomicBool::new(false);
         let derive = |state: &State| {
@@ -91,9 +92,9 @@ impl Engine {
                 alert.list_first_events(state)
             }
         };
-        self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
+        self.incidents.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
         if has_started.into_inner() {
-            self.tasks().spawn("first_look", first_look.run(lease));
+            self.tasks.spawn("first_look", first_look.run(lease));
         }
         Ok(())
     }
@@ -131,7 +132,7 @@ impl Engine {
             events.extend([alert.to_event(), FirstLookStatus::Running.to_event()]);
             events
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
         Ok(has_started.into_inner().then_some(first_look))
     }
 
@@ -149,10 +150,10 @@ impl Engine {
         };
         let mut withheld = Vec::new();
         for source in state.streams.iter().filter_map(|stream| stream.source.as_ref()) {
-            if !self.may_store_unasked(state, source)
+            if !self.access.may_store_unasked(state, source)
                 && !withheld.contains(source)
                 && (scanned.iter().any(|target| target.source == *source) || has_commits(source))
-                && self.has_source_access(actor, source).await?
+                && self.access.has_source_access(actor, source).await?
             {
                 withheld.push(source.clone());
             }

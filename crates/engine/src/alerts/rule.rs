@@ -60,7 +60,7 @@ impl FirstLook {
             record.alerts.push(entry.id);
             record.source = Some(rule.target.source.clone());
             (record.expression, record.hold_secs) = (Some(rule.condition.clone()), rule.hold_secs);
-            (is_new && self.engine.sources.is_live_source(&rule.target.source))
+            (is_new && self.service.sources.is_live_source(&rule.target.source))
                 .then(|| fit_event(entry.id, &record))
         };
         Ok(self.record(|state| derive(state).into_iter().collect::<Vec<_>>()).await?)
@@ -75,15 +75,18 @@ impl FirstLook {
     ) -> Option<String> {
         let Target { stream, source, .. } = &rule.target;
         let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?
-            .with_source(&self.engine.sources.roles(source), &rule.added_labels);
+            .with_source(&self.service.sources.roles(source), &rule.added_labels);
         let mut added = self.firing.labels.iter().filter(|label| !own_labels.contains(label));
         let may_mix = survey.joins_places() || added.any(|(name, _)| survey.may_separate_by(name));
-        if !may_mix || !self.engine.sources.is_live_source(source) {
+        if !may_mix || !self.service.sources.is_live_source(source) {
             return None;
         }
         let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
-        let result =
-            self.engine.peek_series(reader, write_survey(&survey, self.firing.started)).await;
+        let result = self
+            .service
+            .queries
+            .peek_series(reader, write_survey(&survey, self.firing.started))
+            .await;
         survey.separate_clusters(&result.ok()?).then(|| survey.write_condition())
     }
 
@@ -94,7 +97,7 @@ impl FirstLook {
         let earlier = survey.find_time_before_fault(self.firing.started, rule.hold_secs);
         let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
         let query = ask_at(survey.write_symptom_query()?, earlier);
-        survey.put_symptom_first(&self.engine.peek_series(reader, query).await.ok()?);
+        survey.put_symptom_first(&self.service.queries.peek_series(reader, query).await.ok()?);
         Some(survey.write_condition())
     }
 
@@ -106,7 +109,7 @@ impl FirstLook {
             && let Some(target) = targets.first()
         {
             let listed =
-                self.engine.tasks().timeout(MAX_WAIT_FOR_HOLD, self.search_rules(&targets)).await;
+                self.service.tasks.timeout(MAX_WAIT_FOR_HOLD, self.search_rules(&targets)).await;
             let listed = listed.ok().and_then(Result::ok);
             let (hold_secs, added_labels) =
                 listed.map(|rule| (rule.hold_secs, rule.added_labels)).unwrap_or_default();
@@ -160,8 +163,8 @@ impl FirstLook {
         // Spawn a task, so that a request keeps its permit and is counted even if this first look
         // stops waiting.
         let fetch = fetch_candidates(permit, target.clone(), self.firing.clone());
-        self.engine
-            .tasks()
+        self.service
+            .tasks
             .spawn("rule_listing", Initiator::Inquest.scope(fetch))
             .await
             .map_err(failed)?
@@ -175,9 +178,9 @@ async fn fetch_candidates(
 ) -> Result<Vec<Candidate>, Skip> {
     let rules = loop {
         permit.check_source().await?;
-        match permit.engine.sources.fetch_alert_rules(&permit.source).await {
+        match permit.service.sources.fetch_alert_rules(&permit.source).await {
             Ok(rules) => break rules,
-            Err(reason) if reason.code == "busy" => permit.engine.tasks().pause(BUSY_DELAY).await,
+            Err(reason) if reason.code == "busy" => permit.service.tasks.pause(BUSY_DELAY).await,
             Err(reason) => {
                 permit.count_failure().await;
                 let why =

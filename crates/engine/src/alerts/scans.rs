@@ -40,8 +40,8 @@ impl FirstLook {
     /// Empty if the incident cannot be read. The end of the first look then names the unscanned
     /// sources.
     pub(super) async fn list_targets(&self) -> Vec<Target> {
-        let state = self.engine.state(&self.ledger).await;
-        state.map(|state| self.engine.sources.list_scan_targets(&state)).unwrap_or_default()
+        let state = self.service.incidents.state(&self.ledger).await;
+        state.map(|state| self.service.sources.list_scan_targets(&state)).unwrap_or_default()
     }
 
     /// Scans a source, or notes why it could not.
@@ -84,7 +84,7 @@ impl FirstLook {
         if self.must_wait_for_chart(target).await {
             return Ok(from_chart.await);
         }
-        self.engine.tasks().timeout(MAX_WAIT_FOR_CHART, from_chart).await
+        self.service.tasks.timeout(MAX_WAIT_FOR_CHART, from_chart).await
     }
 
     /// A recording has only the scan for the chart's onset. And if the chart can only come from
@@ -108,10 +108,10 @@ impl FirstLook {
         // A scan of logs goes on after its first result. Its progress expires unless it is renewed,
         // so this also ends if the scan dies.
         let mut waited = Duration::ZERO;
-        while self.engine.read_progress(&self.ledger, scan).await.is_some() {
+        while self.service.analyzer.read_progress(&self.ledger, scan).await.is_some() {
             let interval =
                 if waited < SHORT_WAIT { FIRST_PROGRESS_INTERVAL } else { PROGRESS_INTERVAL };
-            self.engine.tasks().pause(interval).await;
+            self.service.tasks.pause(interval).await;
             waited += interval;
         }
         self.scan_ended.notify_one();
@@ -119,8 +119,8 @@ impl FirstLook {
     }
 
     async fn submit_scan(&self, target: &Target, windows: Windows) -> Result<RunStarted, ApiError> {
-        let Self { engine, ledger, .. } = self;
-        let state = engine.state(ledger).await?;
+        let Self { service, ledger, .. } = self;
+        let state = service.incidents.state(ledger).await?;
         let options = [
             (SCOPE_OPTION.to_owned(), INCIDENT_SCOPE.to_owned()),
             ("healthy_from".to_owned(), windows.baseline.start.rfc3339()),
@@ -135,9 +135,11 @@ impl FirstLook {
         };
         let caller = system_caller();
         let command_id = ids::command();
-        let source =
-            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
-        let analysis = engine.registry().find(NAME).ok_or(ApiError::Missing)?;
+        let source = service
+            .queries
+            .open_source(&caller, (ledger, &state), &command_id, &target.stream)
+            .await?;
+        let analysis = service.analyzer.registry().find(NAME).ok_or(ApiError::Missing)?;
         let started = analysis.run_queries(&source.for_analysis(NAME), request).await?;
         started.into_iter().next().ok_or(ApiError::Missing)
     }

@@ -12,7 +12,7 @@
 
 use super::chart::{Timing, update_alert};
 use super::first_look::FirstLook;
-use super::leads::Leads;
+use crate::analyses::leads::Leads;
 use crate::following::{is_ongoing, may_fail_until};
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
@@ -70,13 +70,13 @@ pub(super) fn are_alike(one: Windows, other: Windows) -> bool {
 
 impl FirstLook {
     pub(super) async fn choose_windows(&self, timing: Timing) -> Windows {
-        self.engine.0.first_looks.windows.align(self.place_own_windows(timing).await)
+        self.service.memory.windows.align(self.place_own_windows(timing).await)
     }
 
     /// The windows for this alert alone, which no other first look takes over.
     pub(super) async fn place_own_windows(&self, timing: Timing) -> Windows {
         // An error is ignored: without the state, no scan can be recorded either.
-        let state = self.engine.state(&self.ledger).await.unwrap_or_default();
+        let state = self.service.incidents.state(&self.ledger).await.unwrap_or_default();
         let onset = timeline::onset(&state);
         // What the chart says about its own onset does not hold for one that a person entered.
         let is_from_person = onset.is_some() && state.qualify_onset().is_none();
@@ -86,7 +86,7 @@ impl FirstLook {
             onset: Micros::from_secs(onset.unwrap_or(started).secs()),
             started,
             ended: self.firing.ended,
-            now: Micros::from_secs(self.engine.query_now(&state).secs()),
+            now: Micros::from_secs(self.service.times.query_now(&state).secs()),
         };
         place_windows(times, timing)
     }
@@ -94,7 +94,7 @@ impl FirstLook {
     /// `None` if the baseline is clear of the fault, or if no better one is known.
     pub(super) fn move_baseline(&self, lookback: &Lookback, scanned: Windows) -> Option<Windows> {
         let baseline = find_clear_baseline(lookback, scanned)?;
-        Some(self.engine.0.first_looks.windows.align(Windows { baseline, ..scanned }))
+        Some(self.service.memory.windows.align(Windows { baseline, ..scanned }))
     }
 
     /// The baseline of the earlier scans, and the last period of the impact up to now. An incident
@@ -103,7 +103,7 @@ impl FirstLook {
         if let Some(windows) = self.given_windows {
             return windows;
         }
-        let state = self.engine.state(&self.ledger).await.unwrap_or_default();
+        let state = self.service.incidents.state(&self.ledger).await.unwrap_or_default();
         let leads = Leads::of(&state);
         // A scan of the fault's origin may have ended days before the incident began.
         let is_of_incident =
@@ -117,8 +117,8 @@ impl FirstLook {
         }
         // This reads the rules, so the state that follows has their current episodes.
         let relapse = self.find_relapse(&state).await;
-        let state = self.engine.state(&self.ledger).await.unwrap_or(state);
-        let now = Micros::from_secs(self.engine.query_now(&state).secs());
+        let state = self.service.incidents.state(&self.ledger).await.unwrap_or(state);
+        let now = Micros::from_secs(self.service.times.query_now(&state).secs());
         if !may_fail_until(&state, now.plus_secs(-MAX_RESCAN_SECS)) {
             return earlier;
         }
@@ -137,13 +137,8 @@ impl FirstLook {
     /// When the alert's metric last began to fail after a recovery. An onset that the timeline has for
     /// that outage is preferred, because a person may have corrected it.
     async fn find_relapse(&self, state: &State) -> Option<Micros> {
-        let outages = self
-            .engine
-            .follower()
-            .read_lanes(&self.ledger, &self.opener)
-            .await
-            .ok()?
-            .list_outages();
+        let outages =
+            self.service.follower.read_lanes(&self.ledger, &self.opener).await.ok()?.list_outages();
         let [previous, last] = outages.last_chunk()?;
         let recovered = previous.find_recovery()?;
         let onsets = state

@@ -3,42 +3,48 @@
 pub(crate) mod file_table;
 mod inputs;
 mod lane;
+mod service;
 mod tally;
 
 pub(crate) use lane::LanePermit;
 
-use crate::parsing::{StoredEvidence, hold_memory, require_reads};
+use crate::access::Access;
+use crate::access::source_descriptions::SourceCatalog;
+use crate::analyses::numbers::IndexCache;
+use crate::analyzer::Analyzer;
+use crate::caches::Caches;
+use crate::commands::Writer;
+use crate::failed;
+use crate::files::Files;
+use crate::following::AlertFollower;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::queries::Queries;
 use crate::queries::runs::find_evidence;
 use crate::queries::views::to_answer;
-use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
-use analysis_base::framework::views::ResultView;
-use api::calculations::{Catalog, Formula, NewCalculation};
-use api::caller::{Caller, Session};
+use crate::results::Results;
+use crate::tasks::Tasks;
+use api::calculations::Catalog;
+use api::caller::Caller;
 use api::error::ApiError;
-use api::records::RunStarted;
-use api::services::Calculations;
-use api::tally::{NewTally, Tally};
-use async_trait::async_trait;
 use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reading;
 use evidence::time::{Micros, Window};
 use lane::Lane;
-use ledger::access::authorization::{Act, may};
-use ledger::decide::decide;
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::model::actor::Actor;
+use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::command::{Command, EvidenceCommand};
 use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::State;
-use ledger::rules::evidence_title::title_evidence;
 use numbers::calculation::{
     CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, build_catalog,
-    build_comparison, has_workers,
 };
+use sources::Sources;
+use sources::clock::Clock;
+use std::sync::Arc;
 use std::time::Duration;
+use store::blobs::BlobStore;
 
 const FAILED: &str = "could not calculate";
 /// How long a description or a comparison waits for a query that is still running.
@@ -53,128 +59,36 @@ struct Calculated {
     started: Micros,
 }
 
-#[async_trait]
-impl Calculations for Engine {
-    async fn calculate(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        NewCalculation { stream, formula }: NewCalculation,
-    ) -> Result<EvidenceId, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let caller = &session.caller()?;
-        let rerun_of = if let Formula::Rerun(id) = formula { Some(id) } else { None };
-        let written = match &formula {
-            Formula::Sql(sql) => sql.trim(),
-            Formula::Rerun(id) => find_sql(&state, *id)?,
-            // It is generated once the caller is authorized.
-            Formula::Comparison { .. } => "SELECT",
-        };
-        // Check the role, the stream and the length of the SQL before doing any work.
-        let now = self.clock.now();
-        let draft = Query { ask: QuerySpec::calculation(written, &[]), window: instant(now) };
-        let draft = build_command(&stream, draft, rerun_of);
-        self.check_token_scope(caller, &draft)?;
-        decide(&state, &may(&state, &caller.actor, Act::Write(&draft))?, &draft, now)?;
+/// Calculates with evidence, and checks numbers against it.
+#[derive(Clone)]
+pub struct Calculations {
+    pub bodies: Arc<dyn BlobStore>,
+    pub sources: Sources,
+    pub clock: Clock,
+    pub tasks: Tasks,
+    pub incidents: Handle<IncidentStore>,
+    pub catalog: Handle<SourceCatalog>,
+    pub access: Handle<Access>,
+    pub writer: Handle<Writer>,
+    pub files: Handle<Files>,
+    pub results: Handle<Results>,
+    pub analyzer: Handle<Analyzer>,
+    pub queries: Handle<Queries>,
+    pub follower: Handle<AlertFollower>,
+    pub memory: Handle<CalculationsMemory>,
+}
 
-        let sql = match &formula {
-            Formula::Comparison { inputs, label, statistic } => {
-                let write = async {
-                    let lane = self.choose_lane(&ledger, &state, inputs).await;
-                    let permit = lane.wait(&ledger).await?;
-                    let tables = self.read_tables((&ledger, &state), inputs, &permit).await?;
-                    let titles = inputs.map(|id| {
-                        state
-                            .evidence
-                            .get(&id)
-                            .map(|input| title_evidence(&state, input))
-                            .unwrap_or_default()
-                    });
-                    let (label, statistic) = (label.clone(), *statistic);
-                    let write = move || {
-                        let sides: Vec<_> =
-                            tables.iter().zip(titles.iter().map(String::as_str)).collect();
-                        let sides = sides.try_into().map_err(|_| ApiError::Missing)?;
-                        build_comparison(sides, label.as_deref(), statistic)
-                            .map_err(|error| explain(&error, ""))
-                    };
-                    permit.run_blocking(write).await?
-                };
-                hold_memory(write).await?
-            }
-            Formula::Sql(_) | Formula::Rerun(_) => written.to_owned(),
-        };
-        let mut lane = if has_workers() { Lane::Small } else { Lane::Large };
-        let calculated = loop {
-            match hold_memory(self.run_sql((&ledger, &state), &sql, lane)).await? {
-                Some(calculated) => break calculated,
-                None => lane = Lane::Large,
-            }
-        };
-        self.record_detached(caller, ledger, command_id, (stream, rerun_of), calculated).await
-    }
+pub struct CalculationsMemory {
+    pub(crate) indexes: IndexCache,
+}
 
-    async fn describe_tables(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        evidence: &[EvidenceId],
-    ) -> Result<Catalog, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let ids = evidence.get(..MAX_TABLES).unwrap_or(evidence);
-        let is_ready = |state: &State| !ids.iter().any(|id| state.is_pending(*id));
-        self.wait_until(&ledger, &is_ready, self.tasks().deadline(MAX_QUERY_WAIT)).await?;
-        // Access may have changed meanwhile.
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        hold_memory(self.read_catalog(&ledger, &state, ids)).await
-    }
-
-    async fn fetch_all_lines(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        evidence: EvidenceId,
-    ) -> Result<Option<RunStarted>, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let caller = &session.caller()?;
-        let Some(request) = self.plan_full_search(&state, caller, evidence).await? else {
-            return Ok(None);
-        };
-        self.enqueue(caller, (&ledger, &state), command_id, request).await.map(Some)
-    }
-
-    async fn compare_with_episodes(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        request: NewTally,
-    ) -> Result<EvidenceId, ApiError> {
-        self.record_tally(session, slug, command_id, request).await
-    }
-
-    async fn read_tally(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        evidence: EvidenceId,
-    ) -> Result<Tally, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        if !state.find_run(evidence).is_some_and(|run| run.query.ask.is_tally()) {
-            return Err(refuse(
-                "could not load the comparison",
-                format!("{evidence} is not a comparison with the episodes"),
-                "Choose other evidence.",
-            ));
-        }
-        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state: &state };
-        require_reads(Tally::read(&stored, evidence)).await
+impl CalculationsMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self { indexes: IndexCache::new(caches) }
     }
 }
 
-impl Engine {
+impl Calculations {
     async fn read_catalog(
         &self,
         ledger: &LedgerId,
@@ -254,10 +168,10 @@ impl Engine {
         (stream, rerun_of): (StreamKey, Option<EvidenceId>),
         calculated: Calculated,
     ) -> Result<EvidenceId, ApiError> {
-        let (engine, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
-        let recording = self.tasks().spawn("calculation", async move {
+        let (service, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
+        let recording = self.tasks.spawn("calculation", async move {
             let place = (&stream, rerun_of);
-            engine.record_calculation(&caller, &ledger, &command_id, place, calculated).await
+            service.record_calculation(&caller, &ledger, &command_id, place, calculated).await
         });
         recording.await.map_err(failed)?
     }
@@ -272,8 +186,9 @@ impl Engine {
         Calculated { query, reading, body, started }: Calculated,
     ) -> Result<EvidenceId, ApiError> {
         let ran = Window { start: started, end: self.clock.now() };
-        let incident = self.load_incident(ledger).await?;
-        let raw = self.store_bytes(ledger, "application/json", &body).await.map_err(failed)?;
+        let incident = self.incidents.load_incident(ledger).await?;
+        let raw =
+            self.incidents.store_bytes(ledger, "application/json", &body).await.map_err(failed)?;
         let add_answer = |events: &mut Vec<Event>| {
             let Some(&Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) = events.last()
             else {
@@ -282,8 +197,9 @@ impl Engine {
             events.push(to_answer(evidence, &reading, &raw, ran));
         };
         let command = [build_command(stream, query, rerun_of)];
-        let executed = self.execute_all(caller, &incident, command_id, &command, &add_answer).await;
-        self.remove_if_unused(ledger, &raw, &executed).await;
+        let executed =
+            self.writer.execute_all(caller, &incident, command_id, &command, &add_answer).await;
+        self.files.remove_if_unused(ledger, &raw, &executed).await;
         find_evidence(&executed?.made.ids)
     }
 }
@@ -303,12 +219,6 @@ fn build_command(stream: &StreamKey, query: Query, rerun_of: Option<EvidenceId>)
 
 fn instant(at: Micros) -> Window {
     Window { start: at, end: at }
-}
-
-fn find_sql(state: &State, id: EvidenceId) -> Result<&str, ApiError> {
-    let sql = state.find_run(id).and_then(|run| run.query.ask.find_sql());
-    let why = || format!("{id} is not a calculation in SQL");
-    sql.ok_or_else(|| refuse(FAILED, why(), "Choose a calculation to run again."))
 }
 
 /// `columns` describes the tables that were loaded, which helps to correct the SQL.

@@ -13,15 +13,13 @@ mod points;
 
 pub(crate) use indexes::IndexCache;
 
+use super::calculations::Calculations;
+use crate::failed;
 use crate::parsing::{FairQueue, track_reads};
-use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
-use crate::{Engine, failed};
-use api::caller::Session;
 use api::error::ApiError;
-use api::numbers::{Claim, Numbers, TracedNumber};
-use async_trait::async_trait;
-use ledger::id::{LedgerId, Slug};
+use api::numbers::{Claim, TracedNumber};
+use ledger::id::LedgerId;
 use ledger::model::actor::Names;
 use ledger::model::state::State;
 use ledger::post_mortem::NumberPoints;
@@ -33,14 +31,9 @@ use std::time::Duration;
 use tokio::sync::OnceCell;
 use tokio::time::{Instant, timeout_at};
 
-/// The limit on claims in one request.
-const MAX_CLAIMS: usize = 50;
-/// Fits the longest text that can be recorded.
-const MAX_TEXT_BYTES: usize = 100_000;
 /// How many cited findings are checked for computed numbers that a claim may repeat.
 const MAX_FINDINGS: usize = 30;
-/// After this, the numbers of a request are reported as unsearched.
-const MAX_WAIT: Duration = Duration::from_secs(10);
+
 /// An export waits longer than `MAX_WAIT`, because a file cannot be reloaded.
 pub(crate) const MAX_EXPORT_WAIT: Duration = Duration::from_secs(30);
 
@@ -50,47 +43,9 @@ const CHECK_MIB: u32 = 64;
 /// Static because it protects the memory of the whole process.
 static CHECKS: FairQueue = FairQueue::new(2);
 
-#[async_trait]
-impl Numbers for Engine {
-    async fn trace_numbers(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        claims: &[Claim],
-    ) -> Result<Vec<Vec<TracedNumber>>, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let bytes: usize = claims.iter().map(|claim| claim.text.len()).sum();
-        if claims.len() > MAX_CLAIMS || bytes > MAX_TEXT_BYTES {
-            return Err(refuse(
-                "could not check the numbers",
-                format!("the limit is {MAX_CLAIMS} texts and {MAX_TEXT_BYTES} bytes at a time"),
-                "Shorten the text.",
-            ));
-        }
-        let deadline = Instant::now() + MAX_WAIT;
-        let mut results = Vec::new();
-        for claim in claims {
-            results.push(self.trace_passages(&ledger, &state, claim, deadline).await?);
-        }
-        Ok(results)
-    }
-
-    async fn list_number_points(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<NumberPoints, ApiError> {
-        let (ledger, current) = self.authorize_incident(session, slug).await?;
-        // Redactions apply to earlier times too.
-        let state = State { redactions: current.redactions.clone(), ..state.clone() };
-        self.find_number_points(&ledger, &state, MAX_WAIT).await
-    }
-}
-
-impl Engine {
+impl Calculations {
     /// The numbers of a claim's prose and captions, in reading order.
-    async fn trace_passages(
+    pub(crate) async fn trace_passages(
         &self,
         ledger: &LedgerId,
         state: &Arc<State>,
@@ -124,15 +79,15 @@ impl Engine {
             return Ok(Vec::new());
         }
         let permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
-        let engine = self.clone();
+        let service = self.clone();
         let ledger = ledger.clone();
         let state = Arc::clone(state);
         let claim = claim.clone();
-        let checking = self.tasks().spawn("number_check", async move {
+        let checking = self.tasks.spawn("number_check", async move {
             let _permit = permit;
             let names = OnceCell::new();
             let checker =
-                Checker { engine: &engine, ledger: &ledger, state: &state, names: &names };
+                Checker { service: &service, ledger: &ledger, state: &state, names: &names };
             let (numbers, _) = track_reads(checker.check_and_suggest(&claim)).await;
             numbers
         });
@@ -148,7 +103,7 @@ impl Engine {
         max_wait: Duration,
     ) -> Result<NumberPoints, ApiError> {
         let names = OnceCell::new();
-        let checker = Checker { engine: self, ledger, state, names: &names };
+        let checker = Checker { service: self, ledger, state, names: &names };
         let check = ReportCheck::new(checker, Instant::now() + max_wait);
         let (points, _) = track_reads(check.run()).await;
         points
@@ -165,7 +120,7 @@ async fn list_as_unsearched(state: &State, claim: &Claim) -> Result<Vec<TracedNu
 /// Checks claims in an incident that the caller may read.
 #[derive(Clone, Copy)]
 struct Checker<'a> {
-    engine: &'a Engine,
+    service: &'a Calculations,
     ledger: &'a LedgerId,
     state: &'a State,
     /// The names tell which authors are agents. They are loaded when the first index is built.
@@ -174,7 +129,7 @@ struct Checker<'a> {
 
 impl<'a> Checker<'a> {
     async fn load_names(self) -> Result<&'a Names, ApiError> {
-        self.names.get_or_try_init(|| self.engine.load_incident_names(self.state)).await
+        self.names.get_or_try_init(|| self.service.access.load_incident_names(self.state)).await
     }
 
     /// Also looks for the unmatched numbers in the incident's other evidence.

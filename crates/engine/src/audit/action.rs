@@ -14,7 +14,7 @@ macro_rules! actions {
 
         impl AuditAction {
             /// The stored key and the label of every action.
-            pub(super) const LABELS: &[(&str, &str)] = &[$(($key, $label),)*];
+            pub(crate) const LABELS: &[(&str, &str)] = &[$(($key, $label),)*];
 
             pub(super) fn key(self) -> &'static str {
                 match self {

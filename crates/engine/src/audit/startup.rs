@@ -1,11 +1,12 @@
 //! Records each start of a server.
 
+use super::AuditLog;
 use crate::audit::system_ledger::append;
-use crate::{Engine, failed};
+use crate::failed;
 use api::error::ApiError;
 use ledger::model::system_event::SystemEvent;
 
-impl Engine {
+impl AuditLog {
     /// Records that the server came up, with the digest of its configuration.
     pub async fn record_start(&self, config_digest: &str) -> Result<(), ApiError> {
         let sources =

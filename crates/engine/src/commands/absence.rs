@@ -1,6 +1,7 @@
 //! Applies the rules for [an absent coordinator](ledger::access::absence) to a write.
 
-use crate::{Engine, failed};
+use super::Writer;
+use crate::failed;
 use api::caller::Caller;
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -12,7 +13,7 @@ use ledger::model::event::Event;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
 
-impl Engine {
+impl Writer {
     /// Like [`may_write_at`]. Whoever may not set the status also learns the coordinator's name.
     pub(super) async fn permit_command<'a>(
         &self,

@@ -8,7 +8,7 @@
 //! For example, a finding cites the diff of commit `abc1234`. A scan saw `mail` go from 1.0 to 1.1 at
 //! 10:02, and the result of `log 1.0...1.1` has that commit. The trigger is at 10:02.
 
-use crate::Engine;
+use super::Writer;
 use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response, track_reads,
 };
@@ -33,7 +33,7 @@ const SAME_EVENT_SECS: i64 = 120;
 const MAX_CITED_RESULTS: usize = 5;
 const MAX_SCANS: usize = 5;
 
-impl Engine {
+impl Writer {
     /// Removes the time that a trigger's text mentions, if that is when its commit was made.
     pub(super) async fn drop_commit_time(
         &self,

@@ -3,7 +3,7 @@
 //! The incident's status is its coordinator's to set, whatever their groups. A write that would extend
 //! a delegation is therefore accepted, and also records that the delegation stays ended.
 
-use crate::Engine;
+use super::Writer;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::decide::Decision;
@@ -24,7 +24,7 @@ struct EndedDelegation {
     has_access: bool,
 }
 
-impl Engine {
+impl Writer {
     /// `state` is the one before the command's `events`.
     pub(super) async fn list_ended_delegations(
         &self,
@@ -45,10 +45,10 @@ impl Engine {
         });
         let sources = state.streams.iter().filter_map(|stream| stream.source.as_deref());
         let restricted: BTreeSet<&str> =
-            sources.filter(|source| self.find_source_groups(source).is_some()).collect();
+            sources.filter(|source| self.catalog.find_source_groups(source).is_some()).collect();
         for source in restricted {
             let Some(ended) = state.find_delegation_end(source) else { continue };
-            let has_access = match self.authorize_source(&actor.id, source).await {
+            let has_access = match self.access.authorize_source(&actor.id, source).await {
                 Err(ApiError::Refused { .. }) => false,
                 authorized => authorized.map(|()| true)?,
             };

@@ -1,19 +1,18 @@
 //! Opens drills, and records which of them the simulated sources show. For the server's own use.
 
-use crate::Engine;
+use super::Writer;
 use crate::access::command_line_session;
 use crate::requests::ids;
 use api::caller::Caller;
 use api::error::ApiError;
 use ledger::id::{ActionId, LedgerId, Slug};
-use ledger::model::actor::Actor;
 use ledger::model::command::{Command, IncidentCommand, NewIncident};
 use ledger::model::drill::DrillRecord;
 use ledger::model::event::Event;
 use ledger::model::state::State;
 use std::collections::BTreeMap;
 
-impl Engine {
+impl Writer {
     /// The mark is part of the first write, so that nothing ever takes the drill for a real incident.
     pub async fn open_drill(
         &self,
@@ -33,11 +32,16 @@ impl Engine {
 
     /// The newest drill, unless it has been replaced.
     pub async fn find_current_drill(&self) -> Result<Option<LedgerId>, ApiError> {
-        let summaries = self.list_summaries(&command_line_session()).await?;
+        let summaries = self.access.list_summaries(&command_line_session()).await?;
         let Some(newest) = summaries.iter().find(|summary| summary.is_drill) else {
             return Ok(None);
         };
-        Ok(self.state(&newest.ledger).await?.find_current_drill().map(|_| newest.ledger.clone()))
+        Ok(self
+            .incidents
+            .state(&newest.ledger)
+            .await?
+            .find_current_drill()
+            .map(|_| newest.ledger.clone()))
     }
 
     /// Records the actions that the simulation reacts to.
@@ -51,7 +55,7 @@ impl Engine {
 
     /// Cuts all drills off from their sources, before those get the data of a new one.
     pub async fn retire_drills(&self) -> Result<(), ApiError> {
-        let summaries = self.list_summaries(&command_line_session()).await?;
+        let summaries = self.access.list_summaries(&command_line_session()).await?;
         for drill in summaries.iter().filter(|summary| summary.is_drill) {
             self.change_drill(&drill.ledger, &|record| record.is_replaced = true).await?;
         }
@@ -68,6 +72,6 @@ impl Engine {
             change(&mut record);
             vec![record.to_event()]
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), derive).await
     }
 }

@@ -1,39 +1,37 @@
 //! The write path that all commands share.
 
+use super::Writer;
+use super::draft::{Draft, Preparation, PreparedWrite};
 use super::replacements::check_redactions;
 use crate::audit::Author;
+use crate::failed;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
-use crate::requests::actors::{signed_in, system_actor};
+use crate::requests::actors::system_actor;
 use crate::requests::refusal::{forbid, refuse};
 use crate::traps::Candidates;
-use crate::{Engine, failed};
 use api::batch::Batch;
-use api::caller::{Caller, Limits, Session};
+use api::caller::Caller;
 use api::error::ApiError;
-use api::services::Commands;
-use async_trait::async_trait;
 use evidence::secrets::mask;
-use evidence::time::Micros;
 use futures::FutureExt;
 use ledger::access::authorization::{Act, may};
 use ledger::decide::{
     Decision, decide, decide_system, has_dormant_ruling, object_to_answer, summarize_events,
 };
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
-use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{
     ActionCommand, Command, CommandResult, EvidenceCommand, IncidentCommand, SystemCommand,
     TeamCommand, WatchCommand,
 };
-use ledger::model::event::{Event, IncidentEvent, ReportEvent, SourceMode};
+use ledger::model::event::{Event, SourceMode};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::{LifecycleChange, State};
 use ledger::model::trap::TrapCommand;
-use ledger::replay::apply::{Content, Entry, apply};
+use ledger::replay::apply::Content;
 use ledger::rules::supplier::{Delivery, record_supplies};
-use ledger_format::{Envelope, Record, TooLarge, decode, seal};
-use std::borrow::Cow;
-use store::{Appended, LedgerKind};
+use ledger_format::decode;
+use store::LedgerKind;
 use uuid::Uuid;
 
 /// Limit on attempts when a concurrent writer causes a conflict. Busy servers take turns by
@@ -51,90 +49,16 @@ pub struct Executed {
 
 /// What one write is to do.
 #[derive(Clone, Copy)]
-struct Write<'a> {
-    caller: &'a Caller,
-    commands: &'a [Command],
+pub(crate) struct Write<'a> {
+    pub(crate) caller: &'a Caller,
+    pub(crate) commands: &'a [Command],
     /// Returns the commands that follow, given the IDs that `commands` created.
-    dependent: &'a (dyn Fn(&[AnyId]) -> Vec<Command> + Sync),
+    pub(crate) dependent: &'a (dyn Fn(&[AnyId]) -> Vec<Command> + Sync),
     /// See [`Batch::based_on`].
-    base: Option<u64>,
+    pub(crate) base: Option<u64>,
 }
 
-/// The decisions of a write that is not yet saved.
-struct Draft<'a> {
-    /// Copied only when a command must see the events of an earlier one.
-    state: Cow<'a, State>,
-    at: Micros,
-    events: Vec<Event>,
-    /// How many of `events` the state includes.
-    applied: usize,
-    hints: Vec<String>,
-}
-
-impl<'a> Draft<'a> {
-    fn new(state: &'a State, at: Micros) -> Self {
-        Self { state: Cow::Borrowed(state), at, events: Vec::new(), applied: 0, hints: Vec::new() }
-    }
-
-    /// The state as it will be after the events so far.
-    fn advance(&mut self, actor: &ActorId) -> &State {
-        for event in self.events.iter().skip(self.applied) {
-            let (state, event) = (self.state.to_mut(), Content::Event(event.clone()));
-            let (seq, at) = (state.seq + 1, self.at);
-            apply(
-                state,
-                &Entry { seq, at, wall: at, actor: actor.clone(), kind: String::new(), event },
-            );
-        }
-        self.applied = self.events.len();
-        &self.state
-    }
-}
-
-#[async_trait]
-impl Commands for Engine {
-    async fn create_incident(
-        &self,
-        session: &Session,
-        command_id: CommandId,
-        command: Command,
-    ) -> Result<Slug, ApiError> {
-        let me = signed_in(session)?;
-        self.open_incident(&session.caller()?, &command_id, &command).await
-    }
-
-    async fn execute_command(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        command: Command,
-    ) -> Result<CommandResult, ApiError> {
-        self.execute_batch(session, slug, command_id, command.into()).await
-    }
-
-    async fn execute_batch(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        batch: Batch,
-    ) -> Result<CommandResult, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let incident = self.load_incident_through(&ledger, state.seq).await?;
-        let batch = self.drop_commit_time(&ledger, &state, batch).await;
-        let cited_time = self.find_cited_time(&ledger, &state, &batch).await;
-        // Holding this reference would force the write to use a second copy of the state.
-        drop(state);
-        let caller = &session.caller()?;
-        let dependent = |created: &[AnyId]| batch.build_dated(created, cited_time);
-        let write =
-            Write { caller, commands: batch.commands(), dependent: &dependent, base: batch.base() };
-        Ok(self.commit(&incident, &command_id, write, &|_| ()).await?.made)
-    }
-}
-
-impl Engine {
+impl Writer {
     /// Authorizes, validates and executes a command. On success, its events are durable.
     pub async fn execute(
         &self,
@@ -143,7 +67,7 @@ impl Engine {
         command_id: &CommandId,
         command: &Command,
     ) -> Result<Executed, ApiError> {
-        let incident = self.load_incident(ledger).await?;
+        let incident = self.incidents.load_incident(ledger).await?;
         self.execute_all(caller, &incident, command_id, std::slice::from_ref(command), &|_| ())
             .await
     }
@@ -175,77 +99,127 @@ impl Engine {
     }
 
     /// Decides and appends a write, and decides it again after a conflict.
-    async fn commit(
+    pub(crate) async fn commit(
         &self,
         incident: &CachedIncident,
         command_id: &CommandId,
         write: Write<'_>,
         amend: &(dyn Fn(&mut Vec<Event>) + Sync),
     ) -> Result<Executed, ApiError> {
-        check_command_id(command_id)?;
-        let (ledger, Write { caller, commands, .. }) = (&incident.ledger, write);
-        let actor = &caller.actor;
+        let Write { caller, commands, .. } = write;
         let mut folded = incident.lock().await;
         for attempt in 0..MAX_ATTEMPTS {
-            for command in commands {
-                self.check_writer_can_see(caller, &folded.state, command)?;
-            }
-            if folded.commands.contains(command_id)
-                && let Some(span) =
-                    self.store.find_command(ledger, command_id).await.map_err(failed)?
-            {
-                return Ok(Executed {
-                    made: self.load_previous_result(ledger, &folded.state, span).await?,
-                    repeated: true,
-                });
-            }
-            let at = folded.state.at.max(self.clock.now());
-            let Decision { mut events, hint } =
-                self.decide_write(ledger, Draft::new(&folded.state, at), write).await?;
-            if let Some(base) = write.base.filter(|base| *base < folded.state.seq) {
-                check_redactions(&folded.state, base)?;
-                self.check_replacements(ledger, base, commands, &events).boxed().await?;
+            let mut prepared =
+                match self.prepare(&incident.ledger, &folded, command_id, write).await? {
+                    Preparation::Repeated(made) => return Ok(Executed { made, repeated: true }),
+                    Preparation::New(prepared) => prepared,
+                };
+            if prepared.find_publication().is_some() {
+                let why = "a version is published together with its content";
+                return Err(refuse(
+                    "could not publish",
+                    why,
+                    "Publish it on the Post-mortem page.",
+                ));
             }
             if attempt == 0 {
                 for command in commands {
-                    self.charge_budget(&caller.limits, command).await?;
+                    self.access.charge_budget(&caller.limits, command).await?;
                 }
             }
-            amend(&mut events);
-            record_supplies(&mut events, actor.nature, Delivery::Typed);
-            let mut stored = None;
-            let is_publishing =
-                |event: &Event| matches!(event, Event::Report(ReportEvent::Published { .. }));
-            if let Some(position) = events.iter().position(is_publishing) {
-                let seq = folded.state.seq;
-                let included = events.iter().take(position + 1).cloned().collect();
-                let drafted = Draft { events: included, ..Draft::new(&folded.state, at) }
-                    .advance(&actor.id)
-                    .clone();
-                // Building a report reads evidence, which other requests must not wait for.
-                drop(folded);
-                let version = self.store_version(ledger, drafted, seq).boxed().await?;
-                folded = incident.lock().await;
-                if folded.state.seq != seq {
-                    self.discard_versions(ledger, &folded.state, &[version]).await?;
-                    continue;
-                }
-                events.insert(position, version.to_event());
-                stored = Some(version);
-            }
-            // A command that changes nothing produces no events.
-            if events.is_empty()
-                || self
-                    .append(incident, &mut folded, Author::of(caller), command_id, at, &events)
-                    .await?
+            amend(&mut prepared.events);
+            if let Some(made) =
+                self.save(incident, &mut folded, caller, command_id, prepared).await?
             {
-                let result = CommandResult { hint, ..summarize_events(&folded.state, &events) };
-                return Ok(Executed { made: result, repeated: false });
+                return Ok(Executed { made, repeated: false });
             }
-            self.catch_up(incident, &mut folded).await?;
-            self.discard_versions(ledger, &folded.state, stored.as_slice()).await?;
         }
         Err(write_conflict().into())
+    }
+
+    /// The first half of a write whose events need slow work, which other requests must not wait for.
+    /// [`save_prepared`](Self::save_prepared) is the second half.
+    pub async fn prepare_batch(
+        &self,
+        caller: &Caller,
+        incident: &CachedIncident,
+        command_id: &CommandId,
+        batch: &Batch,
+    ) -> Result<Preparation, ApiError> {
+        let write = Write {
+            caller,
+            commands: batch.commands(),
+            dependent: &|_| Vec::new(),
+            base: batch.base(),
+        };
+        self.prepare(&incident.ledger, &*incident.lock().await, command_id, write).await
+    }
+
+    /// `None` if another write came first. Nothing is saved then.
+    pub async fn save_prepared(
+        &self,
+        caller: &Caller,
+        incident: &CachedIncident,
+        command_id: &CommandId,
+        prepared: PreparedWrite,
+    ) -> Result<Option<CommandResult>, ApiError> {
+        let mut folded = incident.lock().await;
+        if folded.state.seq != prepared.seq {
+            return Ok(None);
+        }
+        self.save(incident, &mut folded, caller, command_id, prepared).await
+    }
+
+    async fn prepare(
+        &self,
+        ledger: &LedgerId,
+        folded: &FoldedState,
+        command_id: &CommandId,
+        write: Write<'_>,
+    ) -> Result<Preparation, ApiError> {
+        check_command_id(command_id)?;
+        for command in write.commands {
+            self.access.check_writer_can_see(write.caller, &folded.state, command)?;
+        }
+        if folded.commands.contains(command_id)
+            && let Some(span) = self.store.find_command(ledger, command_id).await.map_err(failed)?
+        {
+            return self
+                .load_previous_result(ledger, &folded.state, span)
+                .await
+                .map(Preparation::Repeated);
+        }
+        let (seq, at) = (folded.state.seq, folded.state.at.max(self.clock.now()));
+        let Decision { events, hint } =
+            self.decide_write(ledger, Draft::new(&folded.state, at), write).await?;
+        if let Some(base) = write.base.filter(|base| *base < seq) {
+            check_redactions(&folded.state, base)?;
+            self.check_replacements(ledger, base, write.commands, &events).boxed().await?;
+        }
+        Ok(Preparation::New(PreparedWrite { seq, at, events, hint }))
+    }
+
+    /// `None` after a conflict, which also brings `folded` up to date.
+    async fn save(
+        &self,
+        incident: &CachedIncident,
+        folded: &mut FoldedState,
+        caller: &Caller,
+        command_id: &CommandId,
+        PreparedWrite { at, mut events, hint, .. }: PreparedWrite,
+    ) -> Result<Option<CommandResult>, ApiError> {
+        record_supplies(&mut events, caller.actor.nature, Delivery::Typed);
+        // A command that changes nothing produces no events.
+        if events.is_empty()
+            || self
+                .incidents
+                .append(incident, folded, Author::of(caller), command_id, at, &events)
+                .await?
+        {
+            return Ok(Some(CommandResult { hint, ..summarize_events(&folded.state, &events) }));
+        }
+        self.incidents.catch_up(incident, folded).await?;
+        Ok(None)
     }
 
     async fn decide_write(
@@ -261,7 +235,7 @@ impl Engine {
         for command in (write.dependent)(&created) {
             self.add_decision(&mut draft, write.caller, &command).await?;
         }
-        self.check_new_owners(ledger, &draft.events).await?;
+        self.access.check_new_owners(ledger, &draft.events).await?;
         draft.hints.dedup();
         let hint = (!draft.hints.is_empty()).then(|| draft.hints.join(" "));
         Ok(Decision { events: draft.events, hint })
@@ -275,12 +249,12 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         let at = draft.at;
-        let taking = self.plan_taking_for(draft.advance(&caller.actor.id), caller, command);
+        let taking = self.access.plan_taking_for(draft.advance(&caller.actor.id), caller, command);
         draft.events.extend(taking);
         let state = draft.advance(&caller.actor.id);
         let permit = self.permit_command(state, &caller.actor, command, at).await?;
-        self.check_token_scope(caller, command)?;
-        self.check_source_access(state, &caller.actor, command).await?;
+        self.access.check_token_scope(caller, command)?;
+        self.access.check_source_access(state, &caller.actor, command).await?;
         self.check_external_rules(state, &caller.actor, command).await?;
         let Decision { events, hint } = decide(state, &permit, command, at)?;
         let delegations = self.list_ended_delegations(state, &caller.actor, &events).await?;
@@ -408,7 +382,7 @@ impl Engine {
             // The previous round or a repeat of this command, even a concurrent one, has created it.
             if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
                 let (incident, commands) =
-                    (self.load_incident(&ledger).await?, std::slice::from_ref(command));
+                    (self.incidents.load_incident(&ledger).await?, std::slice::from_ref(command));
                 self.execute_all(caller, &incident, command_id, commands, amend).await?;
                 return Ok(slug);
             }
@@ -441,7 +415,7 @@ impl Engine {
         command: &SystemCommand,
         prepared: Option<Candidates>,
     ) -> Result<(), ApiError> {
-        let warnings = self.raise_traps(ledger, command, prepared).await?;
+        let warnings = self.traps.raise_traps(ledger, command, prepared).await?;
         let is_guarded = self.may_rule_out_for_agent(ledger, command).await?;
         let derive = |state: &State| {
             let mut events = decide_system(state, command);
@@ -454,7 +428,7 @@ impl Engine {
             }
             events
         };
-        self.record_events(ledger, &system_actor().id, derive).await
+        self.incidents.record_events(ledger, &system_actor().id, derive).await
     }
 
     /// Whether `command` answers an agent's query, and could thereby rule out a marked root cause.
@@ -464,116 +438,12 @@ impl Engine {
         command: &SystemCommand,
     ) -> Result<bool, ApiError> {
         let SystemCommand::RecordAnswer { evidence, .. } = command else { return Ok(false) };
-        let state = self.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let Some(run) = state.evidence.get(evidence).filter(|_| has_dormant_ruling(&state)) else {
             return Ok(false);
         };
         let names = self.auth.names().await.map_err(failed)?;
         Ok(names.0.get(&run.recorded.by).is_some_and(|name| name.agent))
-    }
-
-    /// Appends the events that `derive` returns for the current state. The caller authorizes them.
-    pub(crate) async fn record_events(
-        &self,
-        ledger: &LedgerId,
-        author: &ActorId,
-        derive: impl Fn(&State) -> Vec<Event> + Send,
-    ) -> Result<(), ApiError> {
-        self.record_events_as(ledger, Author { id: author, limits: &Limits::None }, derive).await
-    }
-
-    /// Like [`record_events`](Self::record_events), for events that the audit log shows with their
-    /// author's token.
-    pub(crate) async fn record_events_as(
-        &self,
-        ledger: &LedgerId,
-        author: Author<'_>,
-        derive: impl Fn(&State) -> Vec<Event> + Send,
-    ) -> Result<(), ApiError> {
-        let incident = self.load_incident_through(ledger, 1).await?;
-        let mut folded = incident.lock().await;
-        let command_id = crate::requests::ids::command();
-        // An append detects that the cached state is outdated, but a lack of events does not.
-        let mut is_current = false;
-        loop {
-            let at = folded.state.at.max(self.clock.now());
-            let events = derive(&folded.state);
-            let is_done = if events.is_empty() {
-                is_current
-            } else {
-                self.append(&incident, &mut folded, author, &command_id, at, &events).await?
-            };
-            if is_done {
-                return Ok(());
-            }
-            self.catch_up(&incident, &mut folded).await?;
-            is_current = true;
-        }
-    }
-
-    /// Hashes events that follow the folded state.
-    pub(crate) fn seal_events(
-        &self,
-        ledger: &LedgerId,
-        folded: &FoldedState,
-        actor: &ActorId,
-        command_id: &CommandId,
-        at: Micros,
-        events: &[Event],
-    ) -> Result<Vec<Record>, ApiError> {
-        let mut records: Vec<Record> = Vec::with_capacity(events.len());
-        let (mut prev, mut seq) = (folded.hash, folded.state.seq);
-        for event in events {
-            seq += 1;
-            let nonce = crate::requests::ids::nonce().map_err(failed)?;
-            let envelope = Envelope {
-                prev_hash: prev,
-                ledger: ledger.clone(),
-                seq,
-                at,
-                wall: self.clock.now(),
-                actor: actor.clone(),
-                command: command_id.clone(),
-            };
-            let record = seal(envelope, event, nonce).map_err(|error| too_large(&error))?;
-            prev = record.hash;
-            records.push(record);
-        }
-        Ok(records)
-    }
-
-    /// Appends events that follow the folded state; false on a conflict.
-    async fn append(
-        &self,
-        incident: &CachedIncident,
-        folded: &mut FoldedState,
-        author: Author<'_>,
-        command_id: &CommandId,
-        at: Micros,
-        events: &[Event],
-    ) -> Result<bool, ApiError> {
-        let expected = folded.state.seq;
-        let records =
-            self.seal_events(&incident.ledger, folded, author.id, command_id, at, events)?;
-        match self
-            .store
-            .append(&incident.ledger, expected, command_id, &records)
-            .await
-            .map_err(failed)?
-        {
-            Appended::Written => {
-                incident.advance(folded, &records);
-                if events.iter().any(|event| {
-                    matches!(event, Event::Incident(IncidentEvent::SourceModeSet { .. }))
-                }) {
-                    self.sources.refresh_modes().await;
-                }
-                self.update_background_work(&incident.ledger, folded);
-                self.audit_events(author, &incident.ledger, events).await;
-                Ok(true)
-            }
-            Appended::Conflict { .. } | Appended::Repeated { .. } => Ok(false),
-        }
     }
 
     async fn load_previous_result(
@@ -629,8 +499,4 @@ pub(crate) fn write_conflict() -> Refusal {
         why: format!("others wrote at the same moment, {MAX_ATTEMPTS} times in a row"),
         todo: "Send it again; nothing was written.".to_owned(),
     }
-}
-
-pub(crate) fn too_large(error: &TooLarge) -> ApiError {
-    refuse("could not write", error.to_string(), "Shorten it, or add the long part as a file.")
 }

@@ -3,8 +3,9 @@
 //! A form names its *base*, the last event that it showed. The check compares the events of the save
 //! with those after the base, so a new form needs no code here, and neither does a new event.
 
+use super::Writer;
+use crate::failed;
 use crate::requests::ids::SYSTEM;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::display::shorten;
 use ledger::id::{ActorId, LedgerId};
@@ -45,7 +46,7 @@ impl UnseenChange {
     }
 }
 
-impl Engine {
+impl Writer {
     /// Refuses the `events` of `commands` if they replace a value that was written after event `base`.
     pub(super) async fn check_replacements(
         &self,

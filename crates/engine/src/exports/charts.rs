@@ -1,6 +1,7 @@
 //! The charts of an incident: as ECharts options for browsers, as SVG for pages without scripts and
 //! for files.
 
+pub(crate) mod alert_figure;
 mod cache;
 mod cards;
 mod colours;
@@ -11,17 +12,23 @@ mod figures;
 mod live;
 mod markers;
 
-pub(crate) use cards::CardCache;
 pub(crate) use downloads::{Caption, to_window};
 pub(crate) use effects::prove_effect;
 pub(crate) use figures::load_figure;
 
-use crate::exports::drawing::Size;
-use crate::files::preview;
-use crate::parsing::{hold_memory, parse_evidence, parse_measurement, parse_response};
-use crate::queries::effects::series_namer;
-use crate::{Engine, failed};
+use crate::access::Access;
+use crate::analyzer::Analyzer;
+use crate::audit::AuditLog;
+use crate::caches::Caches;
+use crate::failed;
+use crate::files::{Files, preview};
+use crate::handle::Handle;
+use crate::parsing::{ParseCache, hold_memory, parse_evidence, parse_measurement, parse_response};
+use crate::renderer::{ChartRenderer, Size};
+use crate::results::Results;
+use crate::results::effects::series_namer;
 use analysis_base::framework::selection::{reduce_for_chart, step_of};
+use api::alerts::AlertChart;
 use api::error::ApiError;
 use charts::{Chart, ChartParams, EffectChart, Side};
 use evidence::query::{Query, promql};
@@ -33,13 +40,50 @@ use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::rules::action_status::judge_action;
 use ledger::rules::{Verdict, current_verdict, describe_change};
 use markers::list_markers;
-use std::sync::Arc;
+use scan::changes::CustomEntries;
+use sources::Sources;
+use std::sync::{Arc, OnceLock};
 use store::blobs::BlobStore;
+use store::coordination::Coordination;
 
 /// The zoomed range and the unit that was set.
 pub(crate) type ChartKey = (Option<(Micros, Micros)>, Option<String>);
 
-impl Engine {
+/// Draws an incident's charts, and exports their data.
+#[derive(Clone)]
+pub struct Charts {
+    pub bodies: Arc<dyn BlobStore>,
+    pub sources: Sources,
+    pub coordination: Coordination,
+    pub renderer: ChartRenderer,
+    pub custom_entries: Arc<OnceLock<CustomEntries>>,
+    pub audit: Handle<AuditLog>,
+    pub access: Handle<Access>,
+    pub files: Handle<Files>,
+    pub results: Handle<Results>,
+    pub analyzer: Handle<Analyzer>,
+    pub memory: Handle<ChartsMemory>,
+}
+
+pub struct ChartsMemory {
+    models: ParseCache<ChartKey, Chart>,
+    alert_figures: ParseCache<alert_figure::FigureKey, AlertChart>,
+    series_names: ParseCache<(), Vec<String>>,
+    pub(crate) cards: cards::CardCache,
+}
+
+impl ChartsMemory {
+    pub fn new(caches: &Caches) -> Self {
+        Self {
+            models: ParseCache::new(caches),
+            alert_figures: ParseCache::new(caches),
+            series_names: ParseCache::new(caches),
+            cards: cards::CardCache::new(caches),
+        }
+    }
+}
+
+impl Charts {
     /// An item's chart; `Missing` if there is nothing to draw. `zoom` limits a time chart to a
     /// window, at the highest resolution that fits. Without it, the chart is cropped to its data.
     pub(crate) async fn load_chart(
@@ -55,7 +99,7 @@ impl Engine {
             AnyId::EvidenceId(id) => {
                 let unit = state.find_unit(id).map(str::to_owned);
                 let key = (zoom.map(|zoom| (zoom.start, zoom.end)), unit);
-                self.0.charts.get_or_parse(ledger, state, id, key, parse).await?
+                self.memory.models.get_or_parse(ledger, state, id, key, parse).await?
             }
             _ => parse.await?,
         };
@@ -78,7 +122,7 @@ impl Engine {
         option: String,
         size: Size,
     ) -> Result<Arc<str>, ApiError> {
-        self.0.renderer.draw(option, size).await.map_err(failed)
+        self.renderer.draw(option, size).await.map_err(failed)
     }
 }
 

@@ -1,9 +1,10 @@
 //! Exports results as CSV, with every value exactly as the source wrote it.
 
+use super::charts::Charts;
+use crate::failed;
 use crate::files::StoredFile;
 use crate::files::preview::{exports_entries, find_table};
 use crate::parsing::{parse_evidence, parse_response};
-use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::logs::entries::scan_entries;
 use evidence::reading::{Cell, Data, Line, Series, Table};
@@ -26,7 +27,7 @@ struct LogFile {
     is_zoned: bool,
 }
 
-impl Engine {
+impl Charts {
     /// Streams the whole table of a piece of evidence; `Missing` if it has none.
     pub(crate) async fn stream_csv(
         &self,
@@ -35,7 +36,7 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, ApiError> {
         let mut log = None;
-        if let Ok(analysis) = self.analyze_file(ledger, state, id).await {
+        if let Ok(analysis) = self.files.analyze_file(ledger, state, id).await {
             if !exports_entries(&analysis) {
                 let file =
                     write_rows(format_table(&find_table(&analysis).ok_or(ApiError::Missing)?))?;

@@ -1,19 +1,18 @@
 //! Authorized access to stored events and bodies, without redacted content or withheld ratings.
 
+use super::Reports;
+use crate::failed;
 use crate::files::ByteStream;
-use crate::{Engine, failed};
 use api::caller::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
-use ledger::id::{EvidenceId, LedgerId, Slug};
+use ledger::id::{EvidenceId, Slug};
 use ledger::replay::apply::Entry;
 use ledger::replay::history::redaction_count;
-use ledger::replay::ratings::without_rating;
-use ledger_format::decode;
 use std::io;
 use store::bundle::{load_outline, stream_bundle};
 
-impl Engine {
+impl Reports {
     /// Returns a body's declared, unverified media type and its content; `Missing` if redacted.
     pub async fn download_raw(
         &self,
@@ -21,12 +20,12 @@ impl Engine {
         slug: &Slug,
         evidence: EvidenceId,
     ) -> Result<(String, ByteStream), ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let raw = state.find_blob(evidence).ok_or(ApiError::Missing)?;
         let chunks = self.bodies.stream(&ledger, &raw.body).await.map_err(failed)?;
         // Pages embed images, so loading one is not an export.
         if !raw.media_type.starts_with("image/") {
-            self.audit_export(session, slug, &format!("Raw data of {evidence}")).await?;
+            self.audit.record_export(session, slug, &format!("Raw data of {evidence}")).await?;
         }
         Ok((raw.media_type.clone(), chunks))
     }
@@ -37,7 +36,7 @@ impl Engine {
         session: &Session,
         slug: &Slug,
     ) -> Result<BoxStream<'static, io::Result<String>>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let withhold_ratings =
             state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
         let outline = load_outline(
@@ -49,7 +48,7 @@ impl Engine {
         )
         .await
         .map_err(failed)?;
-        self.audit_export(session, slug, "Bundle").await?;
+        self.audit.record_export(session, slug, "Bundle").await?;
         Ok(stream_bundle(outline, self.bodies.clone()))
     }
 
@@ -64,20 +63,10 @@ impl Engine {
         after: u64,
         limit: u32,
     ) -> Result<Option<Vec<Entry>>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         if redaction_count(&state) != known_redactions {
             return Ok(None);
         }
-        self.read_without_ratings(&ledger, after, limit).await.map(Some)
-    }
-
-    pub(crate) async fn read_without_ratings(
-        &self,
-        ledger: &LedgerId,
-        after: u64,
-        limit: u32,
-    ) -> Result<Vec<Entry>, ApiError> {
-        let records = self.store.read_after(ledger, after, limit).await.map_err(failed)?;
-        Ok(records.iter().map(|record| without_rating(decode(record))).collect())
+        self.incidents.read_without_ratings(&ledger, after, limit).await.map(Some)
     }
 }

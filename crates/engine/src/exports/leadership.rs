@@ -1,9 +1,9 @@
 //! The charts and tables of Kafka's Leadership page.
 
-use super::charts::{Caption, to_window};
+use super::charts::{Caption, Charts, to_window};
 use crate::exports::csv::{format_table, write_rows};
-use crate::exports::drawing::{Size, add_title_and_caption};
-use crate::{Engine, failed};
+use crate::failed;
+use crate::renderer::{Size, add_title_and_caption};
 use api::caller::Session;
 use api::charts::LeadershipChartRequest;
 use api::error::ApiError;
@@ -33,7 +33,7 @@ impl View {
     }
 }
 
-impl Engine {
+impl Charts {
     /// The Leadership page's data at `seq`, by default the latest. `Missing` if `seq` is in the
     /// future.
     pub async fn leadership_view(
@@ -43,7 +43,7 @@ impl Engine {
         seq: Option<u64>,
         params: LeadershipParams,
     ) -> Result<Arc<View>, ApiError> {
-        let context = self.open_context(ledger, latest);
+        let context = self.analyzer.open_context(ledger, latest);
         let view = leadership::load_view(&context, seq.unwrap_or(latest.seq), params).await?;
         Ok(Arc::new(View(view)))
     }
@@ -66,7 +66,7 @@ impl Engine {
         slug: &Slug,
         request: &LeadershipChartRequest,
     ) -> Result<String, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let load = |params| self.leadership_view(&ledger, &state, request.seq, params);
         let mut view = load(request.params.clone()).await?;
         if request.part == "history"
@@ -79,13 +79,13 @@ impl Engine {
             Caption { title, source: format!("{source} of {slug}, Inquest") }
         });
         if request.file {
-            self.audit_export(session, slug, "Leadership chart").await?;
+            self.audit.record_export(session, slug, "Leadership chart").await?;
         }
         if matches!(request.part.as_str(), "history" | "ranking") {
             let mut chart = view.to_chart();
             let lanes = chart.window.filter(|_| request.part == "history");
             chart.window = lanes.map(|whole| to_window(request.from, request.to).unwrap_or(whole));
-            let drawing = self.0.renderer.draw_leadership(&chart, LeadershipLayout::Figure).await;
+            let drawing = self.renderer.draw_leadership(&chart, LeadershipLayout::Figure).await;
             let svg = drawing.map_err(failed)?.svg.into_string();
             return Ok(match caption {
                 Some(Caption { title, source }) => add_title_and_caption(&svg, &title, "", &source),
@@ -103,7 +103,7 @@ impl Engine {
         request: &LeadershipChartRequest,
     ) -> Result<Vec<u8>, ApiError> {
         let file = self.load_requested_view(session, slug, request).await?.table(request.sheet)?;
-        self.audit_export(session, slug, "Leadership table").await?;
+        self.audit.record_export(session, slug, "Leadership table").await?;
         Ok(file)
     }
 
@@ -113,7 +113,7 @@ impl Engine {
         slug: &Slug,
         request: &LeadershipChartRequest,
     ) -> Result<Arc<View>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         self.leadership_view(&ledger, &state, request.seq, request.params.clone()).await
     }
 }

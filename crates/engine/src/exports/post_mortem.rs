@@ -1,14 +1,14 @@
 //! Chooses the version of the post-mortem that a request asks for, and exports it.
 
-use super::ExportFormat;
 use super::proofs::{quote_cited_lines, write_cited_lines};
 use super::render::render_with_proofs;
 use super::versions::find_content;
+use super::{ExportFormat, Reports};
 use crate::analyses::numbers::MAX_EXPORT_WAIT;
+use crate::failed;
 use crate::parsing::{StoredEvidence, require_reads};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
 use api::caller::Session;
 use api::error::ApiError;
 use ledger::id::{LedgerId, Slug};
@@ -93,7 +93,7 @@ pub fn require_internal(profile: Profile, export: &str) -> Result<(), ApiError> 
     Err(refuse("could not export", why, OTHER_AUDIENCE_HINT))
 }
 
-impl Engine {
+impl Reports {
     /// Returns UTF-8 text, except for [`ExportFormat::Archive`].
     pub async fn export_post_mortem(
         &self,
@@ -111,7 +111,7 @@ impl Engine {
         slug: &Slug,
         request: &ExportRequest,
     ) -> Result<ExportedFile, ApiError> {
-        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        let (ledger, current, _) = self.access.authorize_read(session, slug).await?;
         let version = current.published.iter().find(|known| Some(known.version) == request.version);
         let (state, report, proofs) = match version {
             Some(version) if ![Profile::Internal, version.profile].contains(&request.profile) => {
@@ -161,7 +161,7 @@ impl Engine {
             let quotes = require_reads(async { Ok(quote_cited_lines(stored).await) }).await?;
             content.extend(write_cited_lines(&quotes).into_bytes());
         }
-        self.audit_export(session, slug, &format!("Post-mortem ({profile:?})")).await?;
+        self.audit.record_export(session, slug, &format!("Post-mortem ({profile:?})")).await?;
         Ok(ExportedFile {
             name: name_file(slug, &state, profile, request.version),
             content,
@@ -178,7 +178,7 @@ impl Engine {
         appendices: &[Appendix],
     ) -> Result<Report, ApiError> {
         let numbers = self.find_export_numbers(ledger, state, profile).await?;
-        let names = self.load_incident_names(state).await?;
+        let names = self.access.load_incident_names(state).await?;
         let mut report =
             build_report(state, &names, profile, appendices, &numbers).ok_or(ApiError::Missing)?;
         self.title_references(ledger, state, &mut report).await;
@@ -223,7 +223,7 @@ impl Engine {
         appendices: &[Appendix],
     ) -> Result<Report, ApiError> {
         let numbers = self.find_export_numbers(ledger, state, version.profile).await?;
-        let names = self.load_incident_names(state).await?;
+        let names = self.access.load_incident_names(state).await?;
         let mut report = published::build_version(state, &names, version, appendices, &numbers)
             .ok_or(ApiError::Missing)?;
         self.title_references(ledger, state, &mut report).await;
@@ -238,7 +238,7 @@ impl Engine {
     ) -> Result<NumberPoints, ApiError> {
         match profile {
             Profile::Internal | Profile::Management => {
-                self.find_number_points(ledger, state, MAX_EXPORT_WAIT).await
+                self.calculations.find_number_points(ledger, state, MAX_EXPORT_WAIT).await
             }
             Profile::Customer => Ok(NumberPoints::default()),
         }
@@ -250,7 +250,7 @@ impl Engine {
         current: &State,
         upto: u64,
     ) -> Result<State, ApiError> {
-        let mut earlier = self.state_after(ledger, upto).await?;
+        let mut earlier = self.incidents.state_after(ledger, upto).await?;
         // Redactions apply to earlier versions too.
         earlier.redactions.clone_from(&current.redactions);
         Ok(earlier)

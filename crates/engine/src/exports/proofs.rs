@@ -14,17 +14,19 @@ pub(crate) use analyses::prove_with_analysis;
 pub(super) use cited_lines::{quote_cited_lines, write_cited_lines};
 pub(crate) use claims::prove_with;
 
-use crate::Engine;
+use super::Reports;
 use crate::parsing::{StoredEvidence, hold_memory, track_reads};
 use crate::result_views::View;
 use analysis_base::framework::proofs::{add_detail, format_window};
 use evidence::secrets::mask;
-use ledger::id::LedgerId;
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::Profile;
 use ledger::model::state::State;
 use ledger::post_mortem::report::Report;
-use ledger::proof::{Claim, Presentation, Proof, ProofContent, ProofRequest, Proofs};
-use ledger::rules::evidence_title::title_evidence;
+use ledger::proof::{
+    CitedEvidence, Claim, Presentation, Proof, ProofContent, ProofRequest, Proofs,
+};
+use ledger::rules::evidence_title::{find_given_title, is_named_by_response, title_evidence};
 use ledger::rules::incident_start;
 
 /// The default suits a page for the team.
@@ -68,14 +70,14 @@ pub(crate) type ProofKey = (ProofRequest, ProofOptions);
 
 #[derive(Clone, Copy)]
 pub(crate) struct ProofContext<'a> {
-    pub engine: &'a Engine,
+    pub service: &'a Reports,
     pub stored: StoredEvidence<'a>,
     pub options: ProofOptions,
     /// Set while a request of a report is answered.
     pub presentation: Option<&'a Presentation>,
 }
 
-impl Engine {
+impl Reports {
     /// The caller must have checked that the reader may see the incident.
     pub(crate) async fn load_proofs(
         &self,
@@ -85,14 +87,15 @@ impl Engine {
         options: ProofOptions,
     ) -> Proofs {
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
-        let context = ProofContext { engine: self, stored, options, presentation: None };
+        let context = ProofContext { service: self, stored, options, presentation: None };
         let revisions = revision::Revisions::new(context);
         let load_all = async {
             let mut proofs = Proofs::new();
             for request in requests {
                 let key = (ledger.clone(), revisions.compute(request), (request.clone(), options));
                 let proving = Box::pin(answer(context, request));
-                if let Some(proof) = self.0.cards.proofs.get_or_draw(key, proving).await {
+                if let Some(proof) = self.charts.memory.cards.proofs.get_or_draw(key, proving).await
+                {
                     proofs.insert(request.clone(), proof);
                 }
             }
@@ -112,8 +115,32 @@ impl Engine {
     ) -> Option<Proof> {
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         let options = ProofOptions { is_for_team: true, ..ProofOptions::default() };
-        let context = ProofContext { engine: self, stored, options, presentation: None };
+        let context = ProofContext { service: self, stored, options, presentation: None };
         Box::pin(answer(context, request)).await
+    }
+
+    /// A reference whose response cannot be read keeps its query as its title.
+    pub(super) async fn title_references(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        report: &mut Report,
+    ) {
+        let references = report.references.iter().map(|reference| reference.evidence);
+        let requests: Vec<ProofRequest> =
+            references.filter(|id| is_named_by_response(state, *id)).map(request_whole).collect();
+        let proofs = self.load_proofs(ledger, state, &requests, ProofOptions::default()).await;
+        for reference in &mut report.references {
+            if let Some(proof) = proofs.get(&request_whole(reference.evidence)) {
+                reference.title.clone_from(&proof.title);
+            } else if let Some(record) = state.evidence.get(&reference.evidence)
+                && record.run().is_some_and(|run| run.query.ask.is_promql())
+            {
+                reference.title = self.charts.title_proof(state, record, ProofOptions::default());
+            }
+            reference.is_query_in_title = find_given_title(state, reference.evidence).is_none()
+                && reference.title.ends_with(&format!(" {}", reference.query));
+        }
     }
 }
 
@@ -172,7 +199,7 @@ fn replace_query_title(context: ProofContext<'_>, proof: &mut Proof) {
     let Some(record) = state.evidence.get(&proof.evidence) else { return };
     let title = title_evidence(state, record);
     if proof.title == title || proof.title == mask(&title) {
-        proof.title = context.engine.title_proof(state, record, context.options);
+        proof.title = context.service.charts.title_proof(state, record, context.options);
     }
 }
 
@@ -206,4 +233,9 @@ fn counts_in_window(state: &State, proof: &Proof) -> bool {
             | ProofContent::NoMatchingLines
     );
     is_search && has_counts
+}
+
+fn request_whole(id: EvidenceId) -> ProofRequest {
+    let claim = Claim { evidence: vec![CitedEvidence::new(id, Vec::new())], ..Claim::default() };
+    ProofRequest::Claim(claim)
 }

@@ -1,11 +1,12 @@
 //! Combines a report with its proofs and images into one file.
 
+use super::Reports;
 use super::proofs::ProofOptions;
-use crate::exports::drawing::{add_caption, to_standalone_svg};
+use crate::failed;
 use crate::parsing::{
     LargeShare, StoredEvidence, check_reads, hold_memory, read_failed, require_reads,
 };
-use crate::{Engine, failed};
+use crate::renderer::{add_caption, to_standalone_svg};
 use api::error::ApiError;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use futures::FutureExt;
@@ -42,7 +43,7 @@ pub enum ExportFormat {
     Archive,
 }
 
-impl Engine {
+impl Reports {
     /// Returns UTF-8 text, except for [`ExportFormat::Archive`]. `head` is the hex hash of the last
     /// event, or empty to omit it. Fails if the evidence store does, because the report would be
     /// incomplete.

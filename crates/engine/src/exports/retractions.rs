@@ -1,12 +1,12 @@
 //! Names the claims that were retracted after a version that rests on them was published.
 
-use crate::Engine;
+use super::Reports;
+use crate::caches::{Cache, Caches, Cost};
 use api::error::ApiError;
 use ledger::id::{AnyId, LedgerId};
 use ledger::model::publication::restore_edition;
 use ledger::model::state::{Published, State};
 use ledger::post_mortem::published::{LaterRetractions, list_support};
-use moka::future::Cache;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -25,12 +25,12 @@ struct VersionKey {
 pub(crate) struct SupportCache(Cache<VersionKey, Arc<BTreeSet<AnyId>>>);
 
 impl SupportCache {
-    pub fn new() -> Self {
-        Self(Cache::new(MAX_CACHED_VERSIONS))
+    pub fn new(caches: &Caches) -> Self {
+        Self(Cache::new(caches, MAX_CACHED_VERSIONS, |_, _| Cost::ONE))
     }
 }
 
-impl Engine {
+impl Reports {
     pub(super) async fn find_later_retractions(
         &self,
         ledger: &LedgerId,
@@ -58,12 +58,12 @@ impl Engine {
         let redactions = current.redactions.len();
         let key = VersionKey { ledger: ledger.clone(), version: version.version, redactions };
         let find = Box::pin(async {
-            let mut state = self.state_after(ledger, version.upto).await?;
+            let mut state = self.incidents.state_after(ledger, version.upto).await?;
             restore_edition(&mut state);
-            let names = self.load_incident_names(&state).await?;
+            let names = self.access.load_incident_names(&state).await?;
             Ok::<_, ApiError>(Arc::new(list_support(&state, &names, version.profile)))
         });
-        let SupportCache(cache) = &self.0.version_support;
-        cache.try_get_with(key, find).await.map_err(Arc::unwrap_or_clone)
+        let SupportCache(cache) = &self.memory.version_support;
+        cache.slot(key).get_or_build(find).await
     }
 }

@@ -1,7 +1,7 @@
 //! Draws the proofs of the steps of a hypothesis.
 
+use super::Reports;
 use super::proofs::ProofOptions;
-use crate::Engine;
 use crate::parsing::track_reads;
 use api::charts::ProofSize;
 use ledger::id::{HypothesisId, LedgerId, Slug};
@@ -11,7 +11,7 @@ use ledger::rules::evidence_title::title_evidence;
 use ledger::rules::steps::rows::StepRow;
 use ledger::view::steps::{StepsView, steps_view};
 
-impl Engine {
+impl Reports {
     pub(crate) async fn load_steps(
         &self,
         ledger: &LedgerId,
@@ -61,7 +61,8 @@ impl Engine {
     /// A chart becomes the sparkline of its evidence, or else only its title.
     async fn draw_line(&self, ledger: &LedgerId, state: &State, mut proof: Proof) -> String {
         if let ProofContent::Chart(drawn) = &mut proof.content {
-            let chart = self.load_chart(ledger, state, proof.evidence.into(), true, None).await;
+            let chart =
+                self.charts.load_chart(ledger, state, proof.evidence.into(), true, None).await;
             drawn.html = chart.ok().and_then(|chart| chart.draw_sparkline()).unwrap_or_default();
         }
         proof.to_line_html()

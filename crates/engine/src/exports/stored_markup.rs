@@ -4,7 +4,7 @@
 //! is. Any other is embedded whole as an image, in which a browser runs no script and loads nothing.
 
 use super::versions::VersionContent;
-use crate::exports::drawing::to_standalone_svg;
+use crate::renderer::to_standalone_svg;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use ledger::post_mortem::Block;
 use ledger::post_mortem::report::Content;

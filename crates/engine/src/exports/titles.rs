@@ -1,22 +1,18 @@
 //! Titles evidence with what the ledger does not hold: the catalog of instrumentation, the subject of
 //! a commit, and the operation of a trace.
 
+use super::charts::Charts;
 use super::proofs::ProofOptions;
-use crate::Engine;
 use evidence::query::promql::metric_names;
 use evidence::query::title_described_query;
 use evidence::query::zero_fill::strip_zero_fill;
 use evidence::secrets::mask;
-use ledger::id::{EvidenceId, LedgerId};
+use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, State};
-use ledger::post_mortem::report::Report;
-use ledger::proof::{CitedEvidence, Claim, ProofRequest};
-use ledger::rules::evidence_title::{
-    find_given_title, is_named_by_response, title_evidence, title_without_query,
-};
+use ledger::rules::evidence_title::{find_given_title, title_evidence, title_without_query};
 use scan::changes::find_catalog_title;
 
-impl Engine {
+impl Charts {
     /// The title on the result's card, unless `options` hide the parts of the query that it may have.
     pub(super) fn title_proof(
         &self,
@@ -49,7 +45,7 @@ impl Engine {
     }
 
     fn look_up_title(&self, query: &str) -> Option<String> {
-        let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
+        let custom = self.custom_entries.get().cloned().unwrap_or_default();
         find_catalog_title(&mask(query), &custom)
     }
 
@@ -81,30 +77,6 @@ impl Engine {
         let name = spec.and_then(|spec| self.look_up_title(strip_zero_fill(spec.text())));
         name.filter(|name| !title.contains(name.as_str())).unwrap_or_default()
     }
-
-    /// A reference whose response cannot be read keeps its query as its title.
-    pub(super) async fn title_references(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        report: &mut Report,
-    ) {
-        let references = report.references.iter().map(|reference| reference.evidence);
-        let requests: Vec<ProofRequest> =
-            references.filter(|id| is_named_by_response(state, *id)).map(request_whole).collect();
-        let proofs = self.load_proofs(ledger, state, &requests, ProofOptions::default()).await;
-        for reference in &mut report.references {
-            if let Some(proof) = proofs.get(&request_whole(reference.evidence)) {
-                reference.title.clone_from(&proof.title);
-            } else if let Some(record) = state.evidence.get(&reference.evidence)
-                && record.run().is_some_and(|run| run.query.ask.is_promql())
-            {
-                reference.title = self.title_proof(state, record, ProofOptions::default());
-            }
-            reference.is_query_in_title = find_given_title(state, reference.evidence).is_none()
-                && reference.title.ends_with(&format!(" {}", reference.query));
-        }
-    }
 }
 
 /// `None` for a query with a likely secret, which could no longer be recognized in a title.
@@ -119,9 +91,4 @@ fn name_lone_metric(query: &str) -> Option<String> {
     let (start, matchers) = query.split_once('{').unwrap_or((query, "}"));
     let (_, rest) = matchers.split_once('}')?;
     metric_names(query).into_iter().find(|name| name == start && rest.is_empty())
-}
-
-fn request_whole(id: EvidenceId) -> ProofRequest {
-    let claim = Claim { evidence: vec![CitedEvidence::new(id, Vec::new())], ..Claim::default() };
-    ProofRequest::Claim(claim)
 }

@@ -3,9 +3,10 @@
 //! The content is one blob: the report with its proofs, from which every format is rendered. Images
 //! stay in their evidence. The event that refers to the blob is part of the write that publishes.
 
+use super::Reports;
 use super::proofs::ProofOptions;
+use crate::failed;
 use crate::parsing::{is_redacted, require_reads};
-use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use ledger::model::event::BlobRef;
@@ -34,7 +35,7 @@ pub(crate) fn find_content(state: &State, version: &Published) -> Option<StoredV
     (!is_redacted(state, &stored.blob.body)).then_some(stored)
 }
 
-impl Engine {
+impl Reports {
     /// Stores the last version of `drafted`, a state whose events after `saved_seq` are not yet saved.
     pub(crate) async fn store_version(
         &self,
@@ -70,7 +71,7 @@ impl Engine {
         content: &VersionContent,
     ) -> Result<BlobRef, ApiError> {
         let json = serde_json::to_vec(content).map_err(failed)?;
-        self.store_bytes(ledger, "application/json", &json).await.map_err(failed)
+        self.incidents.store_bytes(ledger, "application/json", &json).await.map_err(failed)
     }
 
     /// Call [`VersionContent::isolate_unknown_markup`] before rendering the result.

@@ -1,7 +1,7 @@
 //! Pages and filters the text of a file.
 
-use super::{Corrections, StoredFile};
-use crate::Engine;
+use super::{Corrections, Files, StoredFile};
+use crate::caches::Caches;
 use crate::parsing::{ParseCache, SEARCHES};
 use crate::requests::refusal::refuse;
 use api::error::ApiError;
@@ -19,11 +19,11 @@ const LAYOUT_BYTES: u32 = 1_024;
 /// This holds the layouts of about a thousand files.
 const LAYOUT_CACHE_BYTES: u64 = 1024 * 1024;
 
-pub(crate) fn build_layout_cache() -> ParseCache<Corrections, FileLayout> {
-    ParseCache::with_weigher(LAYOUT_CACHE_BYTES, |_| LAYOUT_BYTES)
+pub(crate) fn build_layout_cache(caches: &Caches) -> ParseCache<Corrections, FileLayout> {
+    ParseCache::with_weigher(caches, LAYOUT_CACHE_BYTES, |_| LAYOUT_BYTES)
 }
 
-impl Engine {
+impl Files {
     /// Returns a page of the decoded lines of a file.
     pub async fn read_file_text(
         &self,
@@ -61,7 +61,7 @@ impl Engine {
         })
     }
 
-    pub(super) async fn survey_file(
+    pub(crate) async fn survey_file(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -72,7 +72,7 @@ impl Engine {
         let survey = SEARCHES.run(self.bodies.as_ref(), ledger, file.blob.raw, move |body, _| {
             FileLayout::survey(body, &options)
         });
-        self.0
+        self.memory
             .file_layouts
             .get_or_parse(ledger, state, id, Corrections::find(state, id), survey)
             .await
@@ -80,7 +80,7 @@ impl Engine {
 }
 
 /// Reads typed times as of the end of a log.
-pub(super) fn read_times_near(end: Micros) -> TimeContext {
+pub(crate) fn read_times_near(end: Micros) -> TimeContext {
     TimeContext::new(end).with_latest(end.plus_secs(END_MARGIN_SECS))
 }
 

@@ -64,7 +64,7 @@ impl AlertFollower {
 
     /// The caller holds the incident's lease.
     pub(super) async fn update_alert_chart(&self, ledger: &LedgerId) -> Result<(), ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let (Some(work), Some(sponsor)) = (self.find_chart_work(&state), state.find_rule_sponsor())
         else {
             return Ok(());
@@ -74,7 +74,7 @@ impl AlertFollower {
         if is_too_soon || !self.may_query_unasked(&work.effect.source).await {
             return Ok(());
         }
-        self.host.authorize_source(sponsor, &work.effect.source).await?;
+        self.access.authorize_source(sponsor, &work.effect.source).await?;
         let mut window = choose_window(&state, self.clock.now());
         // The window follows from times that somebody without access may have entered.
         if let Some(delegated) = self.find_delegation(&state, &work.effect.source) {
@@ -116,7 +116,7 @@ impl AlertFollower {
             events.extend(relapse.iter().flat_map(|relapse| relapse.list_events(state)));
             events
         };
-        self.host.record_events(ledger, &ids::SYSTEM.into(), &derive).await
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), &derive).await
     }
 }
 

@@ -5,6 +5,7 @@ use super::{AlertFollower, MAX_DELAY_SECS, episodes, name_lease};
 use crate::failed;
 use crate::tasks::Rounds;
 use api::error::ApiError;
+use evidence::time::Micros;
 use ledger::id::{ActionId, LedgerId};
 use ledger::model::state::State;
 use std::time::Duration;
@@ -23,9 +24,9 @@ impl AlertFollower {
                 max_age_secs = RECENT_ACTION_SECS;
             }
             rounds.wait().await;
-            for ledger in self.host.list_firing() {
+            for ledger in self.list_firing() {
                 // Loading an incident schedules its check.
-                let _ = self.host.state(&ledger).await;
+                let _ = self.incidents.state(&ledger).await;
             }
         }
     }
@@ -47,16 +48,16 @@ impl AlertFollower {
     /// Loading an incident schedules its check.
     async fn load_incidents_with_actions(&self, max_age_secs: i64) -> Result<(), ApiError> {
         let oldest = self.clock.now().plus_secs(-max_age_secs);
-        for ledger in self.host.list_acted_on_since(oldest).await? {
+        for ledger in self.list_acted_on_since(oldest).await? {
             // One damaged incident must not hold up the others.
-            let _ = self.host.state(&ledger).await;
+            let _ = self.incidents.state(&ledger).await;
         }
         Ok(())
     }
 
     /// Returns when to check again, or `None` if no work is left.
     async fn follow(&self, ledger: &LedgerId) -> Result<Option<Duration>, ApiError> {
-        let mut jobs = match self.host.state(ledger).await {
+        let mut jobs = match self.incidents.state(ledger).await {
             Err(ApiError::Missing) => Vec::new(),
             state => self.list_jobs(&*state?),
         };
@@ -64,7 +65,7 @@ impl AlertFollower {
         // The alerts of an imported incident fired elsewhere, and nobody here has asked about them.
         let is_unasked = |job: &Job| matches!(job, Job::Rules | Job::Leadership { .. });
         if jobs.iter().any(|job| is_unasked(job) && measure_rest(job).is_zero())
-            && self.host.is_untouched_import(ledger).await?
+            && self.is_untouched_import(ledger).await?
         {
             jobs.retain(|job| !is_unasked(job));
         }
@@ -124,5 +125,31 @@ impl AlertFollower {
         ];
         let measurements = self.list_open_measurements(state).into_iter().filter_map(to_job);
         of_rules.into_iter().flatten().chain(measurements).chain(chart).chain(leadership).collect()
+    }
+}
+
+impl AlertFollower {
+    /// The incidents that go on, have had a first look, and have a firing alert.
+    fn list_firing(&self) -> Vec<LedgerId> {
+        self.summaries.list_matching(|summary| {
+            summary.ended().is_none() && summary.alerts.firing_since.is_some()
+        })
+    }
+
+    /// Whether the incident was imported, and nothing has been recorded in it since.
+    async fn is_untouched_import(&self, ledger: &LedgerId) -> Result<bool, ApiError> {
+        let last_event_at = self.incidents.state(ledger).await?.at;
+        let rows = self.store.find_ledgers(std::slice::from_ref(ledger)).await.map_err(failed)?;
+        Ok(rows.iter().any(|row| last_event_at < row.created_at))
+    }
+
+    /// The incident of each action that was recorded as done after `oldest`.
+    async fn list_acted_on_since(&self, oldest: Micros) -> Result<Vec<LedgerId>, ApiError> {
+        let done = self.store.read_kind("action.done").await.map_err(failed)?;
+        Ok(done
+            .into_iter()
+            .filter(|record| record.at > oldest)
+            .map(|record| record.ledger)
+            .collect())
     }
 }

@@ -20,19 +20,19 @@ impl AlertFollower {
         who: &ActorId,
         source: &str,
     ) -> Result<(), String> {
-        self.host.authorize_source(who, source).await.map_err(|error| error.to_string())?;
+        self.access.authorize_source(who, source).await.map_err(|error| error.to_string())?;
         let is_allowed = self.may_query_unasked(source).await;
         is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
     }
 
     /// Whether Inquest may store results of the source in this incident without being asked.
     pub(super) fn may_store_unasked(&self, state: &State, source: &str) -> bool {
-        self.host.find_source_groups(source).is_none() || state.takes_restricted_results(source)
+        self.catalog.find_source_groups(source).is_none() || state.takes_restricted_results(source)
     }
 
     /// The times for which access to the source is delegated. `None` if everybody has access.
     pub(super) fn find_delegation(&self, state: &State, source: &str) -> Option<Window> {
-        self.host.find_source_groups(source).and_then(|_| state.find_delegation(source))
+        self.catalog.find_source_groups(source).and_then(|_| state.find_delegation(source))
     }
 
     /// Up to when the rule is read.
@@ -53,7 +53,7 @@ impl AlertFollower {
         rule: &AlertRule,
     ) -> &'a ActorId {
         if let Some(source) = &rule.source
-            && self.host.authorize_source(sponsor, source).await.is_err()
+            && self.access.authorize_source(sponsor, source).await.is_err()
             && let Some(sent) = rule.notifications.last().and_then(|id| state.evidence.get(id))
         {
             return &sent.recorded.by;

@@ -2,115 +2,33 @@
 
 use super::history::OPERATION;
 use super::measure::{Authorized, Setup, check_measurable};
-use super::name_lease;
+use super::{AlertFollower, name_lease};
 use crate::access::source_access::authorize_contributor;
-use crate::parsing::parse_evidence;
-use crate::queries::effects::{compare_with, parse_series};
-use crate::queries::runs::source_of;
+use crate::failed;
 use crate::queries::targets::SourceFacts;
-use crate::requests::actors::{signed_in, system_actor};
+use crate::requests::actors::system_actor;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
-use analysis_base::framework::selection::within;
 use api::actions::MIN_EARLY_SECS;
-use api::caller::{Caller, Session};
+use api::caller::Caller;
 use api::error::ApiError;
-use api::records::EffectForm;
-use api::services::Effects;
-use async_trait::async_trait;
-use evidence::query::QuerySpec;
-use evidence::reading::Series;
-use evidence::reading::reduce::{spread, spread_without_range};
 use evidence::time::Window;
 use ledger::decide::summarize_events;
-use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
-use ledger::model::actor::{Actor, Names};
+use ledger::id::{ActionId, CommandId, LedgerId};
+use ledger::model::actor::Names;
 use ledger::model::command::{ActionCommand, Command, CommandResult};
 use ledger::model::event::Effect;
-use ledger::model::state::{Action, Evidence, State};
-use ledger::rules::{MeasurementStage, describe_change_plainly, effect_windows, measurement_stage};
+use ledger::model::state::{Action, State};
+use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::view::action::action_page;
 use ledger::view::timeline::onset;
 use sources::recording::RecordedFix;
 
-/// The coarsest query step. Short windows are measured with a finer one.
-const STEP_SECS: u32 = 30;
 const MIN_WINDOW_SECS: u32 = 60;
-/// Change summaries skip confidence intervals above this many series, because one page loads a
-/// dozen summaries.
-const MAX_SERIES_WITH_INTERVALS: usize = 20;
 
-#[async_trait]
-impl Effects for Engine {
-    async fn parse_effect(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        form: EffectForm,
-    ) -> Result<Effect, ApiError> {
-        let (_, state, _) = self.authorize_read(session, slug).await?;
-        let source = source_of(&state, &form.stream)?;
-        if !self.find_source(&source)?.descriptor().has_metrics() {
-            let why = format!("{source} does not support PromQL");
-            return Err(refuse(
-                "reading the metric of the action",
-                why,
-                "Choose a stream with a Prometheus source.",
-            ));
-        }
-        Ok(Effect {
-            stream: form.stream.clone(),
-            source,
-            ask: QuerySpec::promql_range(form.metric.trim(), STEP_SECS),
-            direction: form.direction,
-            before_secs: parse_window_length(&form.before_mins)?,
-            settle_secs: parse_minutes(&form.settle_mins, 0)?,
-            after_secs: parse_window_length(&form.after_mins)?,
-        })
-    }
-
-    async fn measure_action(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        action: ActionId,
-    ) -> Result<CommandResult, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        self.query_and_measure(&session.caller()?, (&ledger, &state), &command_id, action).await
-    }
-
-    async fn describe_change(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        evidence: EvidenceId,
-        (before, after): (Window, Window),
-    ) -> Result<String, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let compare = move |series: Vec<Series>| {
-            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
-                spread
-            } else {
-                spread_without_range
-            };
-            compare_with(
-                measure,
-                (evidence, &within(&series, before)),
-                (evidence, &within(&series, after)),
-            )
-        };
-        let parse = move |record: &Evidence, bytes: &[u8]| parse_series(record, bytes).map(compare);
-        let (before, after) =
-            parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse).await?;
-        Ok(describe_change_plainly(&state, &before, &after))
-    }
-}
-
-impl Engine {
+impl AlertFollower {
     /// Inquest queries the alert's metric under its own name. For any other metric, the actor must
     /// be able to query its stream.
-    async fn query_and_measure(
+    pub(crate) async fn query_and_measure(
         &self,
         caller: &Caller,
         (ledger, state): (&LedgerId, &State),
@@ -133,15 +51,15 @@ impl Engine {
             state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
         let author = match sponsor {
             Some(sponsor) => {
-                if !self.may_store_unasked(state, &effect.source)
-                    || self.authorize_source(sponsor, &effect.source).await.is_err()
+                if !self.access.may_store_unasked(state, &effect.source)
+                    || self.access.authorize_source(sponsor, &effect.source).await.is_err()
                 {
-                    self.authorize_source(&caller.actor.id, &effect.source).await?;
+                    self.access.authorize_source(&caller.actor.id, &effect.source).await?;
                 }
                 // The queries still count against the budget of the caller.
                 Caller { actor: system_actor(), limits: caller.limits.clone() }
             }
-            None if self.authorize_stream(state, caller, &effect.stream).is_err() => {
+            None if self.access.authorize_stream(state, caller, &effect.stream).is_err() => {
                 match self.reuse_results(caller, (ledger, state), command_id, found).await? {
                     Some(result) => return Ok(result),
                     // The query is then refused, with the reason that fits the actor's role.
@@ -150,14 +68,14 @@ impl Engine {
             }
             None => caller.clone(),
         };
-        let follower = self.follower();
-        let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
+
+        let _lease = self.coordination.lock(&name_lease(ledger)).await.map_err(failed)?;
         if sponsor.is_some() {
-            follower.check_lanes(ledger).await?;
+            self.check_lanes(ledger).await?;
         }
-        follower.adopt_alert_metric(ledger, action).await?;
+        self.adopt_alert_metric(ledger, action).await?;
         // The metric of another rule on the same source needs no other access.
-        let current = self.state(ledger).await?;
+        let current = self.incidents.state(ledger).await?;
         if let Some(Setup { effect: adopted, .. }) = Setup::find(&current, action)
             && sponsor.is_some()
             && current.is_alert_metric(&adopted)
@@ -172,8 +90,8 @@ impl Engine {
         }
         drop(current);
         let authorized = Authorized { effect, done_at: before.end };
-        follower.store_measurement(&author, ledger, command_id, action, &authorized).await?;
-        let state = self.state(ledger).await?;
+        self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
+        let state = self.incidents.state(ledger).await?;
         let hint = onset(&state).is_none().then(|| {
             "The incident has no start time, so the verdict has no healthy level to compare with."
                 .to_owned()
@@ -198,9 +116,10 @@ impl Engine {
         else {
             return Ok(None);
         };
-        let (before, after) = self.measure_windows(ledger, state, (before.id, after.id)).await?;
+        let (before, after) =
+            self.results.measure_windows(ledger, state, (before.id, after.id)).await?;
         let command = Command::Action(ActionCommand::Measure { action: action.id, before, after });
-        Ok(Some(self.execute(caller, ledger, command_id, &command).await?.made))
+        Ok(Some(self.writer.execute(caller, ledger, command_id, &command).await?.made))
     }
 }
 
@@ -214,7 +133,7 @@ fn check_recorded(action: ActionId, after: Window, fix: &RecordedFix) -> Result<
     Err(refuse(OPERATION, why, &hint))
 }
 
-fn parse_minutes(minutes: &str, default: u32) -> Result<u32, ApiError> {
+pub(crate) fn parse_minutes(minutes: &str, default: u32) -> Result<u32, ApiError> {
     if minutes.trim().is_empty() {
         return Ok(default * 60);
     }
@@ -228,7 +147,7 @@ fn parse_minutes(minutes: &str, default: u32) -> Result<u32, ApiError> {
     })
 }
 
-fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
+pub(crate) fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
     let secs = parse_minutes(minutes, 10)?;
     if secs >= MIN_WINDOW_SECS {
         return Ok(secs);

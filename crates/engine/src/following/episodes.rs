@@ -105,7 +105,7 @@ impl AlertFollower {
         ledger: &LedgerId,
         sponsor: &ActorId,
     ) -> Result<Lanes, ApiError> {
-        if self.reads_rules(&*self.host.state(ledger).await?) {
+        if self.reads_rules(&*self.incidents.state(ledger).await?) {
             let shared = self.share_rules(ledger);
             let asked_at = self.clock.now();
             let _lock = shared.lock().await?;
@@ -122,7 +122,7 @@ impl AlertFollower {
                 self.record_changes(ledger, &reading.histories).await?;
             }
         }
-        self.load_lanes(ledger, &*self.host.state(ledger).await?).await
+        self.load_lanes(ledger, &*self.incidents.state(ledger).await?).await
     }
 
     /// Drops the shared reading, so that the next one continues from the record. None begins while the
@@ -143,7 +143,7 @@ impl AlertFollower {
 
     /// Reads the rules with the access of their sponsor, and waits only briefly for that.
     pub(crate) async fn check_lanes(&self, ledger: &LedgerId) -> Result<Lanes, ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let Some(sponsor) = state.find_rule_sponsor().cloned() else {
             return self.load_lanes(ledger, &state).await;
         };
@@ -154,7 +154,7 @@ impl AlertFollower {
             .spawn("live_reading", async move { follower.read_lanes(&own, &sponsor).await });
         match self.tasks.timeout(MAX_WAIT, reading).await {
             Ok(lanes) => lanes.map_err(failed)?,
-            Err(_) => self.load_lanes(ledger, &*self.host.state(ledger).await?).await,
+            Err(_) => self.load_lanes(ledger, &*self.incidents.state(ledger).await?).await,
         }
     }
 
@@ -200,7 +200,7 @@ impl AlertFollower {
         sponsor: &ActorId,
         known: Histories,
     ) -> Result<RulesReading, ApiError> {
-        let (state, read_at) = (self.host.state(ledger).await?, self.clock.now());
+        let (state, read_at) = (self.incidents.state(ledger).await?, self.clock.now());
         let mut histories = complete(known, &state, read_at);
         let mut rules = state.list_alert_rules();
         rules.retain(|id, rule| {
@@ -395,7 +395,7 @@ impl AlertFollower {
 
     /// Reads the rules while nobody looks, and returns how soon to do so again.
     pub(super) async fn poll_rules(&self, ledger: &LedgerId) -> Result<Duration, ApiError> {
-        let (state, now) = (self.host.state(ledger).await?, self.clock.now());
+        let (state, now) = (self.incidents.state(ledger).await?, self.clock.now());
         let is_forgotten = |lanes: &Lanes| {
             let mut latest = lanes.rules.iter().filter_map(|lane| lane.episodes.last());
             latest.all(|episode| episode.began.plus_secs(FORGOTTEN_SECS) < now)
@@ -433,10 +433,10 @@ impl AlertFollower {
     ) -> Result<(), ApiError> {
         let if_open =
             |state: &State| if self.reads_rules(state) { derive(state) } else { Vec::new() };
-        if if_open(&*self.host.state(ledger).await?).is_empty() {
+        if if_open(&*self.incidents.state(ledger).await?).is_empty() {
             return Ok(());
         }
-        self.host.record_events(ledger, &ids::SYSTEM.into(), &if_open).await
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), &if_open).await
     }
 }
 

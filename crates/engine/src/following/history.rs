@@ -5,11 +5,11 @@ use super::AlertFollower;
 use super::kept_steps::Renewal;
 use crate::failed;
 use crate::parsing::{compute, hold_memory, parse_evidence};
-use crate::queries::effects::parse_series;
 use crate::queries::peek::{Reader, find_flaw};
 use crate::queries::runs::RunRequest;
 use crate::requests::ids::{SYSTEM, derive_command};
 use crate::requests::refusal::refuse;
+use crate::results::effects::parse_series;
 use analysis_base::metrics::recovery::{MetricHistory, Plan, Reference, Results};
 use api::alerts::Outage;
 use api::caller::Caller;
@@ -22,13 +22,13 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, TimelineEntryId};
-use ledger::model::actor::Actor;
 use ledger::model::event::{Effect, Event, ItemEvent};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::redacted::has_redaction_mark;
 use ledger::model::state::{Progress, State};
 use ledger::rules::alert::Alert;
 use ledger::view::timeline;
+use std::sync::Arc;
 use std::time::Duration;
 
 pub(super) const OPERATION: &str = "could not measure the effect";
@@ -178,7 +178,7 @@ impl AlertFollower {
         });
         let own = labels.map(|labels| (alert.name.as_str(), labels));
         let plan = Plan::new(effect.ask.text(), own);
-        let max_points = self.host.find_source(&effect.source)?.max_points.clamp(3, MAX_POINTS);
+        let max_points = self.catalog.find_source(&effect.source)?.max_points.clamp(3, MAX_POINTS);
         let source = self.sources.find(&effect.source).ok_or(ApiError::Missing)?;
         let allowed = source.config().policy.max_window_hours.map(|hours| i64::from(hours) * 3_600);
         let secs = allowed.map_or(window.secs(), |allowed| allowed.min(window.secs())).max(1);
@@ -291,20 +291,20 @@ impl AlertFollower {
         command_id: &CommandId,
         run: RunRequest,
     ) -> Result<EvidenceId, ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         if caller.actor.id.0 == SYSTEM && !state.redactions.is_empty() {
             Box::pin(self.check_names(ledger, &state, &caller.actor.id, &run)).await?;
         }
         // Trying again after a failure has to send new queries.
         let command_id = derive_command(command_id, &state.seq.to_string());
-        let id = match self.host.enqueue(caller, (ledger, &state), &command_id, run).await? {
+        let id = match self.queries.enqueue(caller, (ledger, &state), &command_id, run).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {
                 return Err(refuse(OPERATION, &reason.what, &reason.todo));
             }
         };
         drop(state);
-        let state = self.host.wait_for_run(ledger, id, QUERY_TIMEOUT).await?;
+        let state = self.wait_for_run(ledger, id, QUERY_TIMEOUT).await?;
         let (why, hint) = match state.find_run(id).map(|run| &run.progress) {
             Some(Progress::Answered(answer)) => match find_flaw(&answer.summary) {
                 Some(flaw) => {
@@ -329,11 +329,11 @@ impl AlertFollower {
         run: &RunRequest,
     ) -> Result<(), ApiError> {
         let reader = Reader { ledger, who, stream: &run.stream, source: &run.source };
-        let series = self.host.peek_series(reader, run.query.clone()).await;
+        let series = self.queries.peek_series(reader, run.query.clone()).await;
         let series =
             series.map_err(|why| refuse(OPERATION, why, "Fix the cause and measure again."))?;
         if self
-            .host
+            .results
             .load_safe_names(ledger, state)
             .await?
             .allows_series(run.query.ask.text(), &series)
@@ -351,8 +351,8 @@ impl AlertFollower {
         runs: Runs,
         read: impl FnOnce(Answers) -> T + Send + 'static,
     ) -> Result<T, ApiError> {
-        let state = self.host.state(ledger).await?;
-        let load = |id| parse_evidence(self.blobs.as_ref(), ledger, &state, id, parse_series);
+        let state = self.incidents.state(ledger).await?;
+        let load = |id| parse_evidence(self.bodies.as_ref(), ledger, &state, id, parse_series);
         hold_memory(async {
             let values = load(runs.values).await?;
             let checks = match runs.checks {
@@ -369,4 +369,17 @@ fn choose_recent_window(state: &State, needed_start: Micros, end: Micros) -> Win
     let onset = timeline::onset(state).unwrap_or(needed_start).min(needed_start);
     let start = onset.plus_secs(-BASELINE_SECS).max(end.plus_secs(-MAX_RECENT_SECS));
     Window { start: state.list_lanes().skip_set_aside(start).min(needed_start), end }
+}
+
+impl AlertFollower {
+    /// The state once the run has ended, or as it is after `limit`.
+    async fn wait_for_run(
+        &self,
+        ledger: &LedgerId,
+        run: EvidenceId,
+        limit: Duration,
+    ) -> Result<Arc<State>, ApiError> {
+        let has_ended = |state: &State| !state.is_pending(run);
+        self.incidents.wait_until(ledger, &has_ended, self.tasks.deadline(limit)).await
+    }
 }

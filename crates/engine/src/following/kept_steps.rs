@@ -5,6 +5,7 @@
 //! the source's policy. A server that has kept nothing fetches the whole window.
 
 use super::AlertFollower;
+use crate::caches::Derived;
 use crate::parsing::compute;
 use crate::queries::peek::{PeekedSeries, Reader};
 use evidence::query::Query;
@@ -92,15 +93,16 @@ impl AlertFollower {
             text: query.ask.text().to_owned(),
             step_secs: query.ask.step_secs().map_or(1, i64::from).max(1),
         };
-        let mut renewal = Renewal::begin(&self.kept_steps, key, query.window, self.clock.now());
+        let mut renewal =
+            Renewal::begin(&self.memory.kept_steps, key, query.window, self.clock.now());
         let Some((earlier, reused)) = renewal.find_reusable() else {
             let PeekedSeries { series, is_partial } =
-                self.host.peek_partial_series(reader, query).await?;
+                self.queries.peek_partial_series(reader, query).await?;
             renewal.is_partial = is_partial;
             return Ok(Steps { series, renewal });
         };
         query.window.start = reused.end.plus_secs(renewal.key.step_secs);
-        let fresh = self.host.peek_partial_series(reader, query).await?;
+        let fresh = self.queries.peek_partial_series(reader, query).await?;
         renewal.is_partial = fresh.is_partial;
         let series = compute(reader.ledger, move || earlier.join(reused, fresh.series)).await;
         Ok(Steps { series: series.map_err(|error| error.to_string())?, renewal })
@@ -108,13 +110,6 @@ impl AlertFollower {
 }
 
 impl KeptSteps {
-    /// Labels can hold text that has been redacted, or belong to a deleted incident.
-    pub(crate) fn forget(&self, ledger: &LedgerId) {
-        let mut results = self.lock();
-        results.by_query.retain(|key, _| key.ledger != *ledger);
-        results.forget_count += 1;
-    }
-
     fn lock(&self) -> MutexGuard<'_, Results> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -224,3 +219,12 @@ impl PackedSeries {
 
 #[cfg(test)]
 mod tests;
+
+impl Derived for KeptSteps {
+    /// Labels can hold text that has been redacted, or belong to a deleted incident.
+    fn forget(&self, ledger: &LedgerId) {
+        let mut results = self.lock();
+        results.by_query.retain(|key, _| key.ledger != *ledger);
+        results.forget_count += 1;
+    }
+}

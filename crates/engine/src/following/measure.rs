@@ -7,11 +7,11 @@
 use super::history::{Answers, OPERATION, Request};
 use super::present::AlertMetric;
 use super::{AlertFollower, MAX_DELAY_SECS};
-use crate::queries::effects::{check_fits, compare_windows};
 use crate::queries::targets::SourceFacts;
 use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
+use crate::results::effects::{check_fits, compare_windows};
 use analysis_base::framework::selection::within;
 use analysis_base::metrics::recovery::MetricHistory;
 use api::actions::MIN_EARLY_SECS;
@@ -20,7 +20,6 @@ use api::error::ApiError;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, ActorId, CommandId, LedgerId};
-use ledger::model::actor::Actor;
 use ledger::model::event::{ActionEvent, Effect, Event};
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::find_current_assessment;
@@ -70,7 +69,7 @@ impl AlertFollower {
     ) -> Result<(), ApiError> {
         self.check_lanes(ledger).await?;
         self.adopt_alert_metric(ledger, id).await?;
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let action = state.actions.get(&id).filter(|action| self.is_being_measured(&state, action));
         let Some(action) = action else { return Ok(()) };
         let (Some(Setup { effect, before, after, .. }), Some(sponsor)) =
@@ -84,7 +83,7 @@ impl AlertFollower {
         {
             return Ok(());
         }
-        self.host.authorize_source(sponsor, &effect.source).await?;
+        self.access.authorize_source(sponsor, &effect.source).await?;
         if now < after.end && !self.has_early_news(ledger, &state, action, &effect, sponsor).await?
         {
             return Ok(());
@@ -147,10 +146,10 @@ impl AlertFollower {
                 .into_iter()
                 .collect::<Vec<_>>()
         };
-        if derive(&*self.host.state(ledger).await?).is_empty() {
+        if derive(&*self.incidents.state(ledger).await?).is_empty() {
             return Ok(());
         }
-        self.host.record_events(ledger, &ids::SYSTEM.into(), &derive).await
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), &derive).await
     }
 
     /// Sends no query unless the action's metric and time are still the `authorized` ones. Somebody
@@ -163,7 +162,7 @@ impl AlertFollower {
         id: ActionId,
         authorized: &Authorized,
     ) -> Result<(), ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
         if setup.effect != authorized.effect || setup.before.end != authorized.done_at {
             return Ok(());
@@ -221,7 +220,7 @@ impl AlertFollower {
                 assessment.to_event(id),
             ]
         };
-        self.host.record_events(ledger, &caller.actor.id, &derive).await
+        self.incidents.record_events(ledger, &caller.actor.id, &derive).await
     }
 }
 

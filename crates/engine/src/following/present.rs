@@ -1,10 +1,9 @@
 //! Reads a metric's current value, at most once in 15 seconds for each incident.
 
-use super::AlertFollower;
 use super::history::{Answers, Request};
-use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
 use super::subject::{Reading, Subject};
+use super::{AlertFollower, is_ongoing};
 use crate::parsing::compute;
 use crate::queries::targets::SourceFacts;
 use analysis_base::metrics::recovery::MetricHistory;
@@ -87,7 +86,7 @@ impl AlertFollower {
         let redaction_count = subject.redaction_count;
         let mut present = self.read_briefly(subject, viewer).await?;
         // A notification or a person may have changed the lanes since the reading.
-        let state = self.host.state(&ledger).await?;
+        let state = self.incidents.state(&ledger).await?;
         if state.redactions.len() != redaction_count {
             withhold_names(&mut present);
         }
@@ -114,12 +113,12 @@ impl AlertFollower {
         effect: &Effect,
         who: &ActorId,
     ) -> Result<Present, ApiError> {
-        let earlier = self.host.state(ledger).await?;
+        let earlier = self.incidents.state(ledger).await?;
         let lanes = match earlier.find_rule_sponsor().filter(|_| earlier.is_alert_metric(effect)) {
             Some(sponsor) => self.read_lanes(ledger, sponsor).await?,
             None => Lanes::default(),
         };
-        let (state, now) = (&*self.host.state(ledger).await?, self.clock.now());
+        let (state, now) = (&*self.incidents.state(ledger).await?, self.clock.now());
         let is_measured_now = |setup: &Setup| {
             (setup.after.start..setup.after.end).contains(&now)
                 && name_reading(ledger, &setup.effect) == name_reading(ledger, effect)
@@ -138,7 +137,7 @@ impl AlertFollower {
                 ));
             }
         };
-        let safe = self.host.load_safe_names(ledger, state).await?;
+        let safe = self.results.load_safe_names(ledger, state).await?;
         compute(ledger, move || {
             let answers = &live.answers;
             let history = request.read(answers);

@@ -7,9 +7,9 @@ use super::AlertFollower;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::{compute, parse_evidence};
 use crate::queries::peek::Reader;
-use crate::queries::redacted::{SafeNames, list_label_values};
 use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
+use crate::results::redacted::{SafeNames, list_label_values};
 use analysis_base::metrics::episodes::{
     RecordingRule, RuleMetric, StateSurvey, Survey, add_labels, identify_rule, judge_with_records,
     widens_rule,
@@ -48,7 +48,7 @@ struct Notified {
 impl AlertFollower {
     /// Returns whether a rule now needs a survey. The caller holds the lease on the rules.
     pub(super) async fn assign_alerts(&self, ledger: &LedgerId) -> Result<bool, ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let mut rules = state.list_alert_rules();
         if rules.len() >= MAX_RULES {
             return Ok(false);
@@ -99,7 +99,7 @@ impl AlertFollower {
                 Some(texts.map(|text| read_alert(text?, &context)).collect::<Vec<_>>())
             };
             let mut alerts =
-                match parse_evidence(self.blobs.as_ref(), ledger, state, id, read).await {
+                match parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await {
                     Err(ApiError::Missing) => Vec::new().into_iter(),
                     alerts => alerts?.into_iter(),
                 };
@@ -126,7 +126,7 @@ impl AlertFollower {
             let is_unredacted = state.redactions.len() == earlier.redactions.len();
             rules.iter().filter(|_| is_unredacted).map(|(id, rule)| fit_event(*id, rule)).collect()
         };
-        self.host.record_events(ledger, &ids::SYSTEM.into(), &derive).await
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), &derive).await
     }
 
     /// Finds out how to read the rule. The error says why its source could not tell for now.
@@ -149,22 +149,23 @@ impl AlertFollower {
         let before_fault = survey.find_time_before_fault(rule.first_fired, rule.hold_secs);
         // Without an answer, a first test that always held makes the rule ask for a confirmation.
         if let Some(text) = survey.write_symptom_query()
-            && let Ok(earlier) = self.host.peek_series(reader, ask_at(text, before_fault)).await
+            && let Ok(earlier) = self.queries.peek_series(reader, ask_at(text, before_fault)).await
         {
             survey.put_symptom_first(&earlier);
         }
         let mut result =
-            self.host.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
+            self.queries.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         if survey.separate_clusters(&result) {
-            result = self.host.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
+            result =
+                self.queries.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         }
         let safe =
-            self.host.load_safe_names(ledger, state).await.map_err(|error| error.to_string())?;
+            self.results.load_safe_names(ledger, state).await.map_err(|error| error.to_string())?;
         let mut query = survey.conclude(&result);
         if let Some(query) = &mut query
             && let Some(text) = Survey::write_down_query(query)
         {
-            let down = self.host.peek_series(reader, ask_at(text, rule.last_added)).await?;
+            let down = self.queries.peek_series(reader, ask_at(text, rule.last_added)).await?;
             Survey::ignore_down_targets(query, &down);
             result.extend(down);
         }
@@ -172,7 +173,7 @@ impl AlertFollower {
             && let Some(states) = StateSurvey::new(query)
         {
             let asked = ask_at(states.write_query(), before_fault);
-            let earlier = self.host.peek_series(reader, asked).await?;
+            let earlier = self.queries.peek_series(reader, asked).await?;
             query.other_state = states.conclude(&earlier);
             result.extend(earlier);
         }
@@ -247,7 +248,7 @@ impl AlertFollower {
         let Some(target) = targets.pop() else { return Ok(None) };
         // Otherwise somebody without access could have a query run by merging an alert of their own.
         for record in rule.notifications.iter().filter_map(|id| state.evidence.get(id)) {
-            match self.host.authorize_source(&record.recorded.by, &target.source).await {
+            match self.access.authorize_source(&record.recorded.by, &target.source).await {
                 Err(ApiError::Refused { .. }) => return Ok(None),
                 authorized => authorized.map_err(|error| error.to_string())?,
             }

@@ -1,6 +1,7 @@
 //! Remembers when each incident is next checked, and how long its failed jobs must wait.
 
 use super::kafka::find_resolution;
+use crate::incidents::incident_cache::Scheduler;
 use crate::tasks::{Tasks, Ticket};
 use ledger::id::{ActionId, LedgerId};
 use ledger::model::state::State;
@@ -20,7 +21,7 @@ const RETRY_FACTOR: u32 = 4;
 const FIRST_POLL_DELAY: Duration = Duration::from_secs(15);
 
 /// The incidents that may have open work.
-pub(crate) struct Schedule {
+pub struct Schedule {
     tasks: Tasks,
     /// Never held across an await.
     checks: Mutex<HashMap<LedgerId, Check>>,
@@ -69,29 +70,6 @@ impl Schedule {
         Self { tasks, checks: Mutex::default() }
     }
 
-    /// Call it whenever an incident is loaded or changes.
-    pub(crate) fn note(&self, ledger: &LedgerId, state: &State) {
-        if state.first_look_status().is_none()
-            && state.actions.values().all(|action| action.done.is_none())
-            && !(find_resolution(state).is_some() && shows_kafka_views(state))
-        {
-            return;
-        }
-        let due = self.tasks.now() + CHECK_INTERVAL;
-        // The first look has the source to itself at first.
-        let first_poll =
-            Retry { delay: FIRST_POLL_DELAY, due: self.tasks.now() + FIRST_POLL_DELAY };
-        let retries = HashMap::from([(Job::Rules, first_poll)]);
-        let fresh =
-            Check { due, is_running: false, seq: 0, checked_seq: 0, announcement: None, retries };
-        let mut checks = self.lock();
-        let check = checks.entry(ledger.clone()).or_insert(fresh);
-        if check.seq != state.seq {
-            (check.seq, check.due) = (state.seq, check.due.min(due));
-            check.announcement.get_or_insert_with(|| self.tasks.announce(CHECK_TASK));
-        }
-    }
-
     pub(super) fn take_due(&self) -> Vec<LedgerId> {
         let (now, mut due) = (self.tasks.now(), Vec::new());
         for (ledger, check) in self.lock().iter_mut() {
@@ -137,5 +115,30 @@ impl Schedule {
 
     fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Check>> {
         self.checks.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Scheduler for Schedule {
+    /// Call it whenever an incident is loaded or changes.
+    fn note(&self, ledger: &LedgerId, state: &State) {
+        if state.first_look_status().is_none()
+            && state.actions.values().all(|action| action.done.is_none())
+            && !(find_resolution(state).is_some() && shows_kafka_views(state))
+        {
+            return;
+        }
+        let due = self.tasks.now() + CHECK_INTERVAL;
+        // The first look has the source to itself at first.
+        let first_poll =
+            Retry { delay: FIRST_POLL_DELAY, due: self.tasks.now() + FIRST_POLL_DELAY };
+        let retries = HashMap::from([(Job::Rules, first_poll)]);
+        let fresh =
+            Check { due, is_running: false, seq: 0, checked_seq: 0, announcement: None, retries };
+        let mut checks = self.lock();
+        let check = checks.entry(ledger.clone()).or_insert(fresh);
+        if check.seq != state.seq {
+            (check.seq, check.due) = (state.seq, check.due.min(due));
+            check.announcement.get_or_insert_with(|| self.tasks.announce(CHECK_TASK));
+        }
     }
 }

@@ -57,7 +57,7 @@ impl AlertFollower {
     ) -> Result<S::Reading, ApiError> {
         let (source, now) = (subject.source().to_owned(), self.clock.now());
         let shared = self.share(&subject);
-        match self.host.authorize_source(&viewer, &source).await {
+        match self.access.authorize_source(&viewer, &source).await {
             Err(ApiError::Refused { .. }) => {
                 return Ok(
                     S::Reading::default().outdate(now, format!("You have no access to {source}."))
@@ -112,8 +112,12 @@ impl AlertFollower {
             return Ok(known);
         }
         let permits = self.sources.find(source).ok_or(ApiError::Missing)?.config().policy.permits;
-        let _permit =
-            self.rate_limits.acquire_permit(&self.tasks, source, permits).await.map_err(failed)?;
+        let _permit = self
+            .memory
+            .rate_limits
+            .acquire_permit(&self.tasks, source, permits)
+            .await
+            .map_err(failed)?;
         // The source may have been marked as stressed during the wait.
         if !self.may_query_unasked(source).await {
             return Ok(known.outdate(self.clock.now(), describe_stress(source)));

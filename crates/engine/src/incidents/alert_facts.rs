@@ -18,7 +18,7 @@ pub const SENDER_LABEL: &str = "alertmanager_sender";
 /// What the summary of an incident keeps about its alerts. A saved summary that lacks a field is
 /// computed again.
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct AlertFacts {
+pub struct AlertFacts {
     /// When its first alert began to fire.
     pub first_fired: Option<Micros>,
     pub opening: Option<OpeningAlert>,
@@ -39,7 +39,7 @@ pub(crate) struct AlertFacts {
 
 /// Where an incident lies.
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct IncidentLocation {
+pub struct IncidentLocation {
     /// The labels of the incident and of its first alert's series.
     pub labels: BTreeMap<String, String>,
     pub scope: Scope,
@@ -102,7 +102,7 @@ impl AlertFacts {
 
 /// The alert that an incident began with.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct OpeningAlert {
+pub struct OpeningAlert {
     name: String,
     pub fired: Micros,
     /// The labels that name its environment and its service, since one rule may watch many.

@@ -1,36 +1,26 @@
 //! Keeps this server in step with the others and with the command line.
 
-use crate::tasks::{Rounds, Tasks};
-use crate::{Engine, Parts, failed};
+use super::IncidentStore;
+use crate::failed;
+use crate::tasks::Rounds;
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use std::time::Duration;
-use store::coordination::{Coordination, Signal};
+use store::coordination::Signal;
 
 /// Lets one read cover a burst of writes to an incident that nobody here is following.
 const IDLE_REFRESH_DELAY: Duration = Duration::from_millis(100);
 
-impl Engine {
-    /// Creates the engine of a server that shares its store with others.
-    pub fn with_coordination(mut parts: Parts, coordination: Coordination) -> Self {
-        parts.sources.share_limits(&coordination);
-        parts.auth.share_backoff(&coordination);
-        Self::from_parts(parts, coordination, Tasks::default(), true)
-    }
-
-    pub fn coordination(&self) -> &Coordination {
-        &self.0.coordination
-    }
-
+impl IncidentStore {
     /// Fails unless this server can write to the store and the others consider it alive.
     pub async fn check_ready(&self) -> Result<(), ApiError> {
         self.store.check_ready().await.map_err(failed)?;
-        self.coordination().check_membership().await.map_err(failed)
+        self.coordination.check_membership().await.map_err(failed)
     }
 
     /// Applies other servers' writes to the cached incidents, forever.
     pub(crate) async fn apply_signals(self) {
-        let mut signals = self.coordination().subscribe();
+        let mut signals = self.coordination.subscribe();
         loop {
             match signals.receive().await {
                 Signal::Appended(ledger, seq) => self.refresh_if_behind(&ledger, seq),
@@ -51,11 +41,11 @@ impl Engine {
     pub(crate) async fn refresh_live_incidents(&self) {
         // A failure is logged, and the next poll tries again.
         let _ = self.apply_deletions().await;
-        let active = self.store.find_ledgers(&self.0.cache.list_active()).await.map_err(failed);
+        let active = self.store.find_ledgers(&self.cache.list_active()).await.map_err(failed);
         for row in active.unwrap_or_default() {
             if let Ok(incident) = self.load_incident_through(&row.ledger, row.last_seq).await {
                 let folded = incident.lock().await;
-                self.0.runs.abort_ended(&row.ledger, &folded.pending_runs);
+                self.runs.abort_ended(&row.ledger, &folded.pending_runs);
                 self.end_orphans(&row.ledger, &folded.pending_runs);
             }
         }
@@ -63,16 +53,16 @@ impl Engine {
 
     /// Works in the background, so that a busy incident does not delay the others.
     fn refresh_if_behind(&self, ledger: &LedgerId, seq: u64) {
-        let behind = self.0.cache.find(ledger).filter(|found| found.tail().last_seq() < seq);
+        let behind = self.cache.find(ledger).filter(|found| found.tail().last_seq() < seq);
         let Some(incident) = behind else { return };
-        let engine = self.clone();
-        self.tasks().spawn("refresh", async move {
+        let service = self.clone();
+        self.tasks.spawn("refresh", async move {
             if !incident.is_active() {
-                engine.tasks().pause(IDLE_REFRESH_DELAY).await;
+                service.tasks.pause(IDLE_REFRESH_DELAY).await;
             }
             let mut folded = incident.lock().await;
             if folded.state.seq < seq {
-                let _ = engine.catch_up(&incident, &mut folded).await;
+                let _ = service.catch_up(&incident, &mut folded).await;
             }
         });
     }

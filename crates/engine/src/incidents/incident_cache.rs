@@ -3,10 +3,11 @@
 //! The store is the source of truth. Every access first applies new events from it, so writes by
 //! other processes are seen.
 
+use super::IncidentStore;
+use super::shared_reads::SharedReads;
+use crate::failed;
 use crate::incidents::alert_drawing::SharedDrawing;
 use crate::incidents::spare_state::SpareState;
-use crate::incidents::subscription::SharedReads;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
@@ -28,7 +29,7 @@ const TAIL_LENGTH: usize = 1024;
 const PAGE_SIZE: u32 = 2000;
 
 #[derive(Default)]
-pub(crate) struct IncidentCache {
+pub struct IncidentCache {
     /// Never held across an await.
     incidents: Mutex<HashMap<LedgerId, CacheEntry>>,
 }
@@ -56,6 +57,12 @@ impl IncidentCache {
 struct CacheEntry {
     incident: Arc<CachedIncident>,
     last_used: Instant,
+}
+
+/// Background work that follows from the states of incidents.
+pub trait Scheduler: Send + Sync {
+    /// Called whenever an incident has been loaded or has changed. A deleted one has an empty state.
+    fn note(&self, ledger: &LedgerId, state: &State);
 }
 
 /// An incident's current state and recent events.
@@ -195,7 +202,7 @@ impl CachedIncident {
     }
 }
 
-impl Engine {
+impl IncidentStore {
     /// Returns the cached incident, brought up to date with the store.
     pub async fn load_incident(&self, ledger: &LedgerId) -> Result<Arc<CachedIncident>, ApiError> {
         self.load_incident_through(ledger, u64::MAX).await
@@ -301,13 +308,14 @@ impl Engine {
     /// Schedules the incident's watch and its next check, and aborts the queries that any server has
     /// cancelled.
     pub(crate) fn update_background_work(&self, ledger: &LedgerId, folded: &FoldedState) {
-        self.0.watches.sync(ledger, &folded.state);
-        self.0.schedule.note(ledger, &folded.state);
-        self.0.runs.abort_ended(ledger, &folded.pending_runs);
+        for schedule in &self.schedules {
+            schedule.note(ledger, &folded.state);
+        }
+        self.runs.abort_ended(ledger, &folded.pending_runs);
     }
 
     fn get_or_insert_incident(&self, ledger: &LedgerId) -> (Arc<CachedIncident>, bool) {
-        let mut incidents = self.0.cache.lock();
+        let mut incidents = self.cache.lock();
         let last_used = Instant::now();
         if let Some(entry) = incidents.get_mut(ledger) {
             entry.last_used = last_used;
@@ -326,7 +334,7 @@ impl Engine {
 
     /// Evicts the least recently used incidents above the limit, except those in use.
     fn evict_idle_incidents(&self, just_used: &LedgerId) {
-        let mut incidents = self.0.cache.lock();
+        let mut incidents = self.cache.lock();
         let size =
             |entry: &CacheEntry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed);
         while incidents.values().map(size).sum::<usize>() > CACHE_BYTES {
@@ -346,7 +354,7 @@ impl Engine {
 
     /// Returns the number of live subscribers and the cache size in bytes.
     pub fn cache_metrics(&self) -> (usize, usize) {
-        let incidents = self.0.cache.lock();
+        let incidents = self.cache.lock();
         let readers = incidents.values().map(|entry| entry.incident.tail.readers()).sum();
         (
             readers,
@@ -355,5 +363,15 @@ impl Engine {
                 .map(|entry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed))
                 .sum(),
         )
+    }
+
+    pub(crate) async fn read_without_ratings(
+        &self,
+        ledger: &LedgerId,
+        after: u64,
+        limit: u32,
+    ) -> Result<Vec<Entry>, ApiError> {
+        let records = self.store.read_after(ledger, after, limit).await.map_err(failed)?;
+        Ok(records.iter().map(|record| without_rating(decode(record))).collect())
     }
 }

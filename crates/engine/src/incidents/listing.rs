@@ -1,21 +1,19 @@
 //! A small summary of every incident, so that listing them does not load their states.
 
-mod stored;
+pub(crate) mod stored;
 
 pub(crate) use stored::QUIET_PERIOD;
 
+use super::IncidentStore;
+use crate::caches::Derived;
+use crate::failed;
 use crate::incidents::alert_facts::AlertFacts;
-use crate::requests::actors::signed_in;
-use crate::{Engine, failed};
-use api::caller::Session;
 use api::error::ApiError;
-use api::records::{IncidentListing, IncidentPage, IncidentRemarks, IncidentSummary, Incidents};
-use api::services::{Authentication, Listing};
-use async_trait::async_trait;
+use api::records::{IncidentRemarks, IncidentSummary};
 use evidence::time::Micros;
 use ledger::access::agents::{list_removed, list_stream_owners};
 use ledger::access::authorization::Audience;
-use ledger::id::{ActorId, AnyId, LedgerId, Slug};
+use ledger::id::{ActorId, AnyId, LedgerId};
 use ledger::model::actor::Names;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
@@ -27,9 +25,7 @@ use ledger::view::chip::{Chips, chip};
 use ledger::view::duration::{StatedDuration, find_duration};
 use ledger::view::follow_up::is_overdue;
 use ledger::view::incident_row::{IncidentRow, incident_row};
-use ledger::view::paging::PageRequest;
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::mem::discriminant;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -39,7 +35,7 @@ use tokio::sync::OnceCell;
 
 /// An incident as of one event. Any later event, including a redaction, outdates it.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Summary {
+pub struct Summary {
     pub ledger: LedgerId,
     pub row: IncidentRow,
     pub audience: Audience,
@@ -54,13 +50,13 @@ pub(crate) struct Summary {
     is_first_look_running: bool,
     /// The people whose own agents the coordinator has removed.
     #[serde(default)]
-    barred_owners: BTreeSet<ActorId>,
+    pub(crate) barred_owners: BTreeSet<ActorId>,
     /// People's own agents that own a stream.
     #[serde(default)]
     pub agents_with_streams: BTreeSet<ActorId>,
     /// People's own agents that have ever joined.
     #[serde(default)]
-    joined_agents: BTreeSet<ActorId>,
+    pub(crate) joined_agents: BTreeSet<ActorId>,
     #[serde(default)]
     pub alerts: AlertFacts,
     #[serde(default)]
@@ -113,11 +109,11 @@ impl Summary {
         self.resolved.or(self.row.closed)
     }
 
-    fn count_overdue(&self, now: Micros) -> usize {
+    pub(crate) fn count_overdue(&self, now: Micros) -> usize {
         self.due_dates.iter().filter(|due| is_overdue(**due, now)).count()
     }
 
-    fn to_remarks(&self, now: Micros) -> IncidentRemarks {
+    pub(crate) fn to_remarks(&self, now: Micros) -> IncidentRemarks {
         let mut remarks =
             IncidentRemarks { status_at: self.status_at, ..IncidentRemarks::default() };
         remarks.status_warning.clone_from(&self.status_warning);
@@ -146,16 +142,12 @@ impl Summary {
 }
 
 #[derive(Default)]
-pub(crate) struct Summaries {
+pub struct Summaries {
     cached: Mutex<HashMap<LedgerId, Arc<Summary>>>,
     loaded: OnceCell<stored::Positions>,
 }
 
 impl Summaries {
-    pub(crate) fn invalidate(&self, ledger: &LedgerId) {
-        self.lock().remove(ledger);
-    }
-
     /// The incidents whose first look had no end when they were last summarized.
     pub(crate) fn list_running_first_looks(&self) -> Vec<LedgerId> {
         self.list_matching(|summary| summary.is_first_look_running)
@@ -192,91 +184,7 @@ impl Summaries {
     }
 }
 
-#[async_trait]
-impl Listing for Engine {
-    async fn summarize_incidents(
-        &self,
-        session: &Session,
-    ) -> Result<Vec<IncidentSummary>, ApiError> {
-        signed_in(session)?;
-        let names = self.auth.names().await.map_err(failed)?;
-        let summaries = self.list_summaries(session).await?;
-        Ok(summaries.iter().map(|summary| summary.to_record(&names)).collect())
-    }
-
-    async fn load_site_frame(&self, session: &Session) -> Result<Incidents, ApiError> {
-        let me = signed_in(session)?.clone();
-        let demo = self.list_demo_users().await;
-        Ok(Incidents {
-            me,
-            sources: self.visible_sources(session).await?,
-            command_seed: crate::requests::ids::command().0,
-            now: self.clock.now(),
-            demo,
-        })
-    }
-
-    async fn load_incident_listing(
-        &self,
-        session: &Session,
-        only_open: bool,
-        page: PageRequest,
-    ) -> Result<IncidentListing, ApiError> {
-        let list = self.load_site_frame(session).await?;
-        let names = self.auth.names().await.map_err(failed)?;
-        let mut summaries = self.list_summaries(session).await?;
-        summaries.sort_by_key(|summary| summary.ended().is_some());
-        let (all, open) = (summaries.len(), summaries.partition_point(|one| one.ended().is_none()));
-        let paging = page.locate(if only_open { open } else { all });
-        let now = list.now;
-        let overdue = summaries.iter().map(|summary| summary.count_overdue(now)).sum();
-        let shown: Vec<_> = paging.select(summaries).collect();
-        let incidents = shown.iter().map(|summary| summary.to_record(&names)).collect();
-        let remarks =
-            shown.iter().map(|summary| (summary.row.slug.clone(), summary.to_remarks(now)));
-        Ok(IncidentListing {
-            page: IncidentPage { list, incidents, paging, all, open },
-            remarks: remarks.collect(),
-            overdue_follow_ups: overdue,
-        })
-    }
-}
-
-impl Engine {
-    /// Lists the incidents that the session may see, newest first.
-    pub(crate) async fn list_summaries(
-        &self,
-        session: &Session,
-    ) -> Result<Vec<Arc<Summary>>, ApiError> {
-        Ok(self.partition_incidents(session).await?.0)
-    }
-
-    /// Like [`list_summaries`](Self::list_summaries), and also returns all other ledgers.
-    pub(crate) async fn partition_incidents(
-        &self,
-        session: &Session,
-    ) -> Result<(Vec<Arc<Summary>>, Vec<LedgerId>), ApiError> {
-        self.load_saved_summaries().await.map_err(failed)?;
-        let (mut visible, mut hidden) = (Vec::new(), Vec::new());
-        for stored in self.store.list_ledgers().await.map_err(failed)? {
-            if stored.kind == LedgerKind::Incident
-                && session.only.as_ref().is_none_or(|only| *only == stored.slug)
-                && let Some(summary) = self.summarize(&stored).await?
-                && self.is_visible(session, &stored.slug, &summary.audience)
-                && session
-                    .limits
-                    .credential()
-                    .is_none_or(|own| !summary.barred_owners.contains(&own.owner))
-            {
-                visible.push(summary);
-            } else {
-                hidden.push(stored.ledger);
-            }
-        }
-        visible.sort_by_key(|summary| Reverse(summary.row.opened));
-        Ok((visible, hidden))
-    }
-
+impl IncidentStore {
     /// Lists every incident, whoever may see it.
     pub(crate) async fn list_all_summaries(&self) -> Result<Vec<Arc<Summary>>, ApiError> {
         self.load_saved_summaries().await.map_err(failed)?;
@@ -289,33 +197,15 @@ impl Engine {
         Ok(summaries)
     }
 
-    /// Lists the incidents within the session's scope that have a label, newest first.
-    pub async fn list_by_label(
+    pub(crate) async fn summarize(
         &self,
-        session: &Session,
-        name: &str,
-        value: &str,
-    ) -> Result<Vec<IncidentRow>, ApiError> {
-        signed_in(session)?;
-        let mut summaries = self.list_summaries(session).await?;
-        summaries.retain(|summary| summary.labels.get(name).is_some_and(|own| own == value));
-        Ok(summaries.iter().map(|summary| summary.row.clone()).collect())
-    }
-
-    /// Whether a credential's agent has joined this incident and never another, including those
-    /// that it can no longer see.
-    pub async fn has_joined_only(&self, agent: &ActorId, slug: &Slug) -> Result<bool, ApiError> {
-        let mut joined = self.list_all_summaries().await?;
-        joined.retain(|summary| summary.joined_agents.contains(agent));
-        Ok(matches!(joined.as_slice(), [only] if only.row.slug == *slug))
-    }
-
-    async fn summarize(&self, stored: &LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
-        if let Some(summary) = self.0.summaries.get_current(stored) {
+        stored: &LedgerRow,
+    ) -> Result<Option<Arc<Summary>>, ApiError> {
+        if let Some(summary) = self.summaries.get_current(stored) {
             return Ok(Some(summary));
         }
         let state = self.state(&stored.ledger).await?;
-        Ok(Summary::new(stored, &state).map(|summary| self.0.summaries.insert(summary)))
+        Ok(Summary::new(stored, &state).map(|summary| self.summaries.insert(summary)))
     }
 }
 
@@ -337,4 +227,10 @@ fn find_last_ids(state: &State) -> Vec<AnyId> {
         last(&state.retractions),
     ];
     ids.into_iter().flatten().collect()
+}
+
+impl Derived for Summaries {
+    fn forget(&self, ledger: &LedgerId) {
+        self.lock().remove(ledger);
+    }
 }

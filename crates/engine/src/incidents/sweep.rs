@@ -1,7 +1,8 @@
 //! Removes the blobs left by a crash before their event was recorded.
 
+use super::IncidentStore;
+use crate::failed;
 use crate::tasks::Rounds;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{BlobId, LedgerId};
 use ledger::replay::apply::{Content, Entry};
@@ -18,7 +19,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
 /// An unfinished import counts as abandoned after this long.
 const MAX_IMPORT_SECS: i64 = 24 * 3_600;
 
-impl Engine {
+impl IncidentStore {
     /// Sweeps forever. One server does so each day, and a failed sweep is retried in the next round.
     pub(crate) async fn sweep_daily(self, rounds: Rounds) {
         loop {
@@ -32,7 +33,7 @@ impl Engine {
     }
 
     async fn sweep_if_due(&self) -> Result<u64, ApiError> {
-        let coordination = self.coordination();
+        let coordination = &self.coordination;
         let Some(_lease) = coordination.try_lock(SWEEP).await.map_err(failed)? else {
             return Ok(0);
         };

@@ -1,13 +1,13 @@
 //! Waits until an incident's state meets a condition, such as that a query has ended.
 
-use crate::Engine;
+use super::IncidentStore;
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use ledger::model::state::State;
 use std::pin::pin;
 use std::sync::Arc;
 
-impl Engine {
+impl IncidentStore {
     /// Returns the state once it satisfies `is_ready`, or as it is when `deadline` completes.
     pub async fn wait_until(
         &self,

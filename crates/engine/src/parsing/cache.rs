@@ -2,16 +2,13 @@
 
 use super::large::{LargeShare, hold_memory};
 use super::outage::{check_reads, has_read_all, note_failure, note_gap, track_reads};
+use crate::caches::{Cache, Caches, Cost};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
-use moka::future::Cache;
-use moka::policy::EvictionPolicy;
 use serde::Serialize;
 use std::hash::Hash;
 use std::io::{self, Write};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The capacity of each cache, measured as JSON.
 const CACHE_BYTES: u64 = 16 * 1024 * 1024;
@@ -38,11 +35,9 @@ fn weigh(value: &impl Serialize) -> u32 {
 struct Key<P> {
     ledger: LedgerId,
     evidence: EvidenceId,
-    /// Only a redaction changes answered evidence. Counting them also retires a value whose parse
-    /// overlapped with one.
+    /// Only a redaction changes answered evidence. Counting them also retires a value that was parsed
+    /// for a state from before one.
     redactions: usize,
-    /// Does the same for past states, whose count of redactions never changes.
-    generation: u64,
     parameters: P,
 }
 
@@ -58,26 +53,20 @@ enum Uncached<V> {
 /// Values of type `V` derived from the blob of a piece of evidence and from parameters `P`.
 pub(crate) struct ParseCache<P, V> {
     values: Cache<Key<P>, V>,
-    /// How often the cache has been cleared.
-    generation: AtomicU64,
 }
 
 impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> ParseCache<P, V> {
-    pub fn new() -> Self
+    pub fn new(caches: &Caches) -> Self
     where
         V: Serialize,
     {
-        Self::with_weigher(CACHE_BYTES, |value: &V| weigh(value))
+        Self::with_weigher(caches, CACHE_BYTES, |value: &V| weigh(value))
     }
 
     /// `weigh` returns the size of a value in bytes.
-    pub(crate) fn with_weigher(capacity_bytes: u64, weigh: fn(&V) -> u32) -> Self {
-        let values = Cache::builder()
-            .max_capacity(capacity_bytes)
-            .eviction_policy(EvictionPolicy::lru())
-            .weigher(move |_: &Key<P>, value: &V| weigh(value))
-            .build();
-        Self { values, generation: AtomicU64::new(0) }
+    pub(crate) fn with_weigher(caches: &Caches, capacity_bytes: u64, weigh: fn(&V) -> u32) -> Self {
+        let assess = move |_: &Key<P>, value: &V| Cost::of_bytes(weigh(value) as usize);
+        Self { values: Cache::new(caches, capacity_bytes, assess) }
     }
 
     /// Concurrent callers share one run of `parse`. Errors are not cached, nor is a value for which
@@ -88,13 +77,12 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Par
         state: &State,
         evidence: EvidenceId,
         parameters: P,
-        parse: impl Future<Output = Result<V, ApiError>>,
+        parse: impl Future<Output = Result<V, ApiError>> + Send,
     ) -> Result<V, ApiError> {
         let key = Key {
             ledger: ledger.clone(),
             evidence,
             redactions: state.redactions.len(),
-            generation: self.generation.load(Ordering::SeqCst),
             parameters,
         };
         let parse = hold_memory(parse);
@@ -121,21 +109,17 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Par
     async fn get_or_run(
         &self,
         key: Key<P>,
-        parse: impl Future<Output = Result<V, Uncached<V>>>,
+        parse: impl Future<Output = Result<V, Uncached<V>>> + Send,
     ) -> Result<V, Uncached<V>> {
+        let slot = self.values.slot(key);
         if LargeShare::find().is_none() {
-            return self.values.try_get_with(key, parse).await.map_err(Arc::unwrap_or_clone);
+            return slot.get_or_build(parse).await;
         }
-        if let Some(value) = self.values.get(&key).await {
+        if let Some(value) = slot.get().await {
             return Ok(value);
         }
         let value = parse.await?;
-        self.values.insert(key, value.clone()).await;
+        slot.insert(value.clone()).await;
         Ok(value)
-    }
-
-    pub fn clear(&self) {
-        self.generation.fetch_add(1, Ordering::SeqCst);
-        self.values.invalidate_all();
     }
 }

@@ -1,7 +1,7 @@
 //! Refuses agents' queries while a source's queue is nearly full.
 
+use super::Queries;
 use super::runs::no_source;
-use crate::Engine;
 use api::error::ApiError;
 use ledger::model::actor::Actor;
 use ledger::model::refusal::{Refusal, RefusalKind};
@@ -9,7 +9,7 @@ use sources::Admission;
 
 const QUEUE_BUSY: &str = "the source's queue is nearly full, and the rest is reserved for people";
 
-impl Engine {
+impl Queries {
     /// Counts a query towards the source's load until the result is dropped.
     pub fn admit_query(&self, actor: &Actor, source: &str) -> Result<Admission, ApiError> {
         self.sources.find(source).ok_or_else(|| no_source(source))?;

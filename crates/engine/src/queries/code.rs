@@ -3,7 +3,7 @@
 //! Reading it is a query of the source, so it needs somebody who may run one: the viewer, or the
 //! author, who thereby shares those lines as they would share a result.
 
-use crate::Engine;
+use super::Queries;
 use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use evidence::query::code::{format_file_query, is_hash};
@@ -20,7 +20,7 @@ use std::time::Duration;
 /// A page waits for the lookup. A fetch that takes longer continues without it.
 const MAX_WAIT: Duration = Duration::from_secs(3);
 
-impl Engine {
+impl Queries {
     /// Reads the referenced lines from the first source that has them and that the caller may see.
     /// Returns them with a sentence about their origin.
     pub async fn read_code_reference(
@@ -43,7 +43,7 @@ impl Engine {
             // Only a hash means the same in every repository.
             let may_have_it = descriptor.has_code() && (is_hash(commit) || repository == name);
             if !may_have_it
-                || self.check_reach(state, name).is_err()
+                || self.access.check_reach(state, name).is_err()
                 || !self.permit_code_lookup(state, &viewer, &record.recorded.by, name).await?
             {
                 continue;
@@ -51,7 +51,7 @@ impl Engine {
             let language = descriptor.languages.first().map_or("", |language| &language.key);
             let spec = Statement::new(language, &text).into();
             let found =
-                self.tasks().timeout(MAX_WAIT, source.look_up(Query { ask: spec, window })).await;
+                self.tasks.timeout(MAX_WAIT, source.look_up(Query { ask: spec, window })).await;
             if let Ok(Some(Reading { reason: None, data, remarks, truncated, missing, .. })) = found
             {
                 let origin = format!("Read from {name} just now, and not stored with the incident");
@@ -73,7 +73,7 @@ impl Engine {
         author: &ActorId,
         source: &str,
     ) -> Result<bool, ApiError> {
-        if !self.has_source_access(&viewer.actor.id, source).await? {
+        if !self.access.has_source_access(&viewer.actor.id, source).await? {
             return Ok(false);
         }
         // The lines may have redacted text, which only a query could bring back.
@@ -83,7 +83,8 @@ impl Engine {
         {
             return Ok(true);
         }
-        Ok(may_query(state, &viewer.actor, source) && self.charge_query(&viewer.limits).await?)
+        Ok(may_query(state, &viewer.actor, source)
+            && self.access.charge_query(&viewer.limits).await?)
     }
 
     async fn can_share(
@@ -100,27 +101,16 @@ impl Engine {
         if viewer_limits.id().is_some() && self.has_spent_budget(author).await? {
             return Ok(false);
         }
-        self.has_source_access(author, source).await
+        self.access.has_source_access(author, source).await
     }
 
     async fn has_spent_budget(&self, agent: &ActorId) -> Result<bool, ApiError> {
-        let has_spent_token = self.list_tokens().await?.iter().any(|token| {
+        let has_spent_token = self.access.list_tokens().await?.iter().any(|token| {
             token.actor == *agent && token.scope.stream().is_some() && token.queries_left() == 0
         });
-        let has_spent_credential = (self.list_active_credentials().await?.iter())
+        let has_spent_credential = (self.access.list_active_credentials().await?.iter())
             .any(|credential| credential.agent == *agent && credential.queries_left() == 0);
         Ok(has_spent_token || has_spent_credential)
-    }
-
-    pub(crate) async fn has_source_access(
-        &self,
-        actor: &ActorId,
-        source: &str,
-    ) -> Result<bool, ApiError> {
-        match self.authorize_source(actor, source).await {
-            Err(ApiError::Refused { .. }) => Ok(false),
-            authorized => authorized.map(|()| true),
-        }
     }
 }
 

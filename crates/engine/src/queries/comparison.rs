@@ -2,26 +2,22 @@
 
 mod present;
 
-use crate::Engine;
+use super::Queries;
 use crate::parsing::{compute, hold_memory, is_redacted, parse_evidence, parse_measurement};
-use crate::queries::runs::RunRequest;
-use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis_base::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
-use api::caller::Session;
 use api::error::ApiError;
-use api::records::RunStarted;
 use api::results::BaselineWindow;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Outcome, Reading};
 use evidence::responses::elasticsearch::histogram;
 use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::time::{Micros, TimeContext, Window};
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::model::linked_runs::RunLink;
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::{Progress, Run, State};
 
-const OPERATION: &str = "could not compare the results";
+pub(crate) const OPERATION: &str = "could not compare the results";
+
 const DAY_SECS: i64 = 86_400;
 
 pub struct Comparison {
@@ -31,30 +27,7 @@ pub struct Comparison {
     pub warnings: Vec<String>,
 }
 
-impl Engine {
-    /// Queues the query of `evidence` again, as its baseline or, over the same window, as a rerun.
-    pub async fn run_comparison(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        evidence: EvidenceId,
-        window: &BaselineWindow,
-    ) -> Result<RunStarted, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let caller = &session.caller()?;
-        let original = &self.authorize_repeat(&state, caller, evidence, OPERATION).await?.query;
-        let mut request = RunRequest::beside(&state, evidence, original.clone())?;
-        if *window == BaselineWindow::Same {
-            request.rerun_of = Some(evidence);
-        } else {
-            let times = self.query_times(session, &state);
-            request.query.window = move_window(original, window, &times, self.clock.now())?;
-            request.link = Some(RunLink::BaselineOf(evidence));
-        }
-        self.enqueue(caller, (&ledger, &state), command_id, request).await
-    }
-
+impl Queries {
     /// The caller has checked that the incident may be read.
     pub async fn compare_results(
         &self,
@@ -158,7 +131,7 @@ fn describe_caveat(reading: &Reading) -> Option<String> {
 }
 
 /// An instant query ignores the start of its window, and a tool call has no duration.
-fn find_evaluated(Query { ask: spec, window }: &Query) -> Window {
+pub(crate) fn find_evaluated(Query { ask: spec, window }: &Query) -> Window {
     if spec.is_instant() || spec.is_tool_call() {
         Window { start: window.end, end: window.end }
     } else {
@@ -166,7 +139,18 @@ fn find_evaluated(Query { ask: spec, window }: &Query) -> Window {
     }
 }
 
-fn move_window(
+/// Whether a query would ignore another window, or filter all of it out.
+pub(crate) fn has_own_times(spec: &QuerySpec) -> bool {
+    let text = spec.text();
+    let Some(field) = spec.time_field() else {
+        return spec.language_key() == "promql" && has_fixed_time(text);
+    };
+    let name = regex::escape(field);
+    let filter = format!(r#""range"\s*:\s*\{{\s*"{name}"|(^|[\s("+]){name}\s*[:<>]"#);
+    field.is_empty() || regex::Regex::new(&filter).is_ok_and(|filter| filter.is_match(text))
+}
+
+pub(crate) fn move_window(
     query: &Query,
     target: &BaselineWindow,
     times: &TimeContext,
@@ -196,15 +180,4 @@ fn move_window(
         }
         _ => Ok(Window { start: window.start.plus_secs(shift), end: window.end.plus_secs(shift) }),
     }
-}
-
-/// Whether a query would ignore another window, or filter all of it out.
-pub(crate) fn has_own_times(spec: &QuerySpec) -> bool {
-    let text = spec.text();
-    let Some(field) = spec.time_field() else {
-        return spec.language_key() == "promql" && has_fixed_time(text);
-    };
-    let name = regex::escape(field);
-    let filter = format!(r#""range"\s*:\s*\{{\s*"{name}"|(^|[\s("+]){name}\s*[:<>]"#);
-    field.is_empty() || regex::Regex::new(&filter).is_ok_and(|filter| filter.is_match(text))
 }

@@ -1,23 +1,15 @@
 //! Looks up metric, label and field names for query completion and the metric browser.
 
-use crate::Engine;
-use crate::requests::actors::signed_in;
+use super::Queries;
 use api::caller::Session;
 use api::error::ApiError;
-use api::metrics::{MetricEntry, MetricListing, MetricSearch};
 use evidence::query::mcp::ToolDescription;
 use evidence::reading::Reason;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
-use ledger::model::refusal::{Refusal, RefusalKind};
 use sources::{CompletionItem, CompletionRequest};
 
-const MAX_LISTED_METRICS: usize = 100;
-/// Each label takes a request.
-const MAX_LISTED_LABELS: usize = 20;
-const MAX_LISTED_VALUES: usize = 12;
-
-impl Engine {
+impl Queries {
     /// Requires permission to query the stream's source. Returns `None` if the lookup fails.
     pub async fn list_completions(
         &self,
@@ -78,50 +70,6 @@ impl Engine {
         Ok(self.sources.describe_tools(&source).await)
     }
 
-    pub(crate) async fn list_metrics(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        stream: &StreamKey,
-        MetricSearch { text, metric, from, to }: MetricSearch,
-    ) -> Result<MetricListing, ApiError> {
-        let source = self.authorize_completion(session, slug, stream).await?;
-        let (_, state, _) = self.authorize_read(session, slug).await?;
-        let to = if to.trim().is_empty() { "now" } else { to.as_str() };
-        let times = self.query_times(session, &state);
-        let window =
-            (!from.trim().is_empty()).then(|| times.parse_window(&from, to)).transpose()?;
-        let refuse = |reason: Reason| {
-            let what = "could not list the metrics";
-            ApiError::from(Refusal::new(RefusalKind::Invalid, what, reason.what, reason.todo))
-        };
-        if metric.is_empty() {
-            let lookup =
-                self.sources.browse(&source, CompletionRequest::MetricNames, &text, window);
-            let metrics = lookup.await.map_err(refuse)?;
-            let total = metrics.len();
-            let entries = metrics.into_iter().take(MAX_LISTED_METRICS).map(|item| MetricEntry {
-                name: item.name,
-                help: item.detail,
-                ..MetricEntry::default()
-            });
-            return Ok(MetricListing { entries: entries.collect(), total });
-        }
-        let request = CompletionRequest::LabelNames { metric: metric.clone() };
-        let mut labels = self.sources.browse(&source, request, "", window).await.map_err(refuse)?;
-        labels.retain(|label| label.name != "__name__");
-        let mut listing = MetricListing { entries: Vec::new(), total: labels.len() };
-        for CompletionItem { name, .. } in labels.into_iter().take(MAX_LISTED_LABELS) {
-            let (label, metric) = (name.clone(), metric.clone());
-            let request = CompletionRequest::LabelValues { label, metric, series: String::new() };
-            let found = self.sources.browse(&source, request, "", window).await.map_err(refuse)?;
-            let total_values = found.len();
-            let values = found.into_iter().take(MAX_LISTED_VALUES).map(|item| item.name).collect();
-            listing.entries.push(MetricEntry { name, help: String::new(), values, total_values });
-        }
-        Ok(listing)
-    }
-
     /// Returns the name of the stream's source.
     pub(super) async fn authorize_completion(
         &self,
@@ -129,8 +77,8 @@ impl Engine {
         slug: &Slug,
         stream: &StreamKey,
     ) -> Result<String, ApiError> {
-        let (_, state, _) = self.authorize_read(session, slug).await?;
-        self.authorize_lookup(&state, &session.caller()?, stream).await?;
+        let (_, state, _) = self.access.authorize_read(session, slug).await?;
+        self.access.authorize_lookup(&state, &session.caller()?, stream).await?;
         state.stream(stream).and_then(|stream| stream.source.clone()).ok_or(ApiError::Missing)
     }
 }

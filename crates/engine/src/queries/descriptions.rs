@@ -1,11 +1,11 @@
 //! Finds the title and unit that are recorded with a query of metrics.
 
-use crate::Engine;
+use super::Queries;
 use evidence::query::promql::{share_unit_of, unit_of};
 use evidence::query::{MetricDescription, MetricUse, QuerySpec};
 use scan::changes::describe_metric;
 
-impl Engine {
+impl Queries {
     /// The catalog comes before the source's metadata. Returns `None` if neither adds to the query.
     pub(crate) fn describe_query(
         &self,
@@ -13,7 +13,7 @@ impl Engine {
         spec: &QuerySpec,
     ) -> Option<MetricDescription> {
         let used = spec.is_promql().then(|| MetricUse::find(spec.text()))??;
-        let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
+        let custom = self.custom_entries.get().cloned().unwrap_or_default();
         let mut description = describe_metric(&used, &custom);
         let declared = self.sources.recall_description(source, &used).unwrap_or_default();
         if description.title.is_empty() {

@@ -1,12 +1,12 @@
 //! Runs the probes that explain an empty result, and records the verdict.
 
+use super::Queries;
+use crate::failed;
 use crate::parsing::{parse_evidence, parse_response};
 use crate::queries::runs::RunRequest;
-use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
-use crate::{Engine, failed};
 use analysis_base::query_diagnosis::{Case, FoundCause, ProbeResult, Response, Step, plan};
 use api::caller::{Caller, Session};
 use api::error::ApiError;
@@ -16,7 +16,6 @@ use evidence::query::Query;
 use evidence::reading::Summary;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::model::actor::Actor;
 use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::linked_runs::{Diagnosis, RunLink};
 use ledger::model::state::{Progress, Run, State};
@@ -30,7 +29,7 @@ const MAX_PROBE_WAIT: Duration = Duration::from_secs(600);
 const MAX_STRESSED_SECS: i64 = 3_600;
 
 struct DiagnosisTask {
-    engine: Engine,
+    service: Queries,
     caller: Caller,
     ledger: LedgerId,
     /// As of the request.
@@ -41,7 +40,7 @@ struct DiagnosisTask {
     summary: Summary,
 }
 
-impl Engine {
+impl Queries {
     /// Finds out why a result is empty. The work continues if the caller stops waiting.
     pub async fn diagnose(
         &self,
@@ -50,7 +49,7 @@ impl Engine {
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<Diagnosis, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let caller = session.caller()?;
         let run = self.authorize_repeat(&state, &caller, evidence, OPERATION).await?.clone();
         let summary = match &run.progress {
@@ -64,10 +63,10 @@ impl Engine {
                 return Err(refuse(OPERATION, why, hint));
             }
         };
-        let (engine, command_id) = (self.clone(), command_id.clone());
+        let (service, command_id) = (self.clone(), command_id.clone());
         let task =
-            DiagnosisTask { engine, caller, ledger, state, command_id, evidence, run, summary };
-        self.tasks().spawn("diagnosis", Arc::new(task).complete()).await.map_err(failed)?
+            DiagnosisTask { service, caller, ledger, state, command_id, evidence, run, summary };
+        self.tasks.spawn("diagnosis", Arc::new(task).complete()).await.map_err(failed)?
     }
 
     /// Returns a run whose source the actor may query again.
@@ -79,7 +78,7 @@ impl Engine {
         operation: &str,
     ) -> Result<&'a Run, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        self.authorize_lookup(state, caller, &record.stream).await?;
+        self.access.authorize_lookup(state, caller, &record.stream).await?;
         let not_a_query =
             || refuse(operation, format!("{evidence} is not a query"), "Choose a query result.");
         state.find_run(evidence).ok_or_else(not_a_query)
@@ -89,9 +88,9 @@ impl Engine {
 impl DiagnosisTask {
     async fn complete(self: Arc<Self>) -> Result<Diagnosis, ApiError> {
         let (mut probes, mut results) = (Vec::new(), Vec::new());
-        let mut now = self.engine.clock.now();
+        let mut now = self.service.clock.now();
         loop {
-            self.engine.sources.refresh_modes().await;
+            self.service.sources.refresh_modes().await;
             let (task, known) = (self.clone(), results.clone());
             let step = spawn_blocking(move || task.plan(now, &known));
             let query = match step.await.map_err(failed)?? {
@@ -112,8 +111,8 @@ impl DiagnosisTask {
     }
 
     fn plan(&self, now: Micros, results: &[ProbeResult]) -> Result<Step, ApiError> {
-        let (sources, Run { source, query, .. }) = (&self.engine.sources, &self.run);
-        let card = self.engine.find_source(source)?;
+        let (sources, Run { source, query, .. }) = (&self.service.sources, &self.run);
+        let card = self.service.catalog.find_source(source)?;
         let is_permitted = |probe: &Query| {
             (!sources.is_stressed(source) || probe.window.secs() <= MAX_STRESSED_SECS)
                 && sources.check(source, probe).is_ok()
@@ -147,7 +146,7 @@ impl DiagnosisTask {
         };
         let command_id = ids::derive_command(&self.command_id, &format!("probe-{position}"));
         let incident = (&self.ledger, self.state.as_ref());
-        match self.engine.enqueue(&self.caller, incident, &command_id, request).await? {
+        match self.service.enqueue(&self.caller, incident, &command_id, request).await? {
             RunStarted::InLine { evidence, .. } => Ok(evidence),
             RunStarted::NotSent { reason, .. } => Err(refuse(OPERATION, reason.what, &reason.todo)),
         }
@@ -157,8 +156,9 @@ impl DiagnosisTask {
         let has_ended = |state: &State| {
             state.find_run(probe).is_some_and(|run| run.progress != Progress::Pending)
         };
-        self.engine
-            .wait_until(&self.ledger, &has_ended, self.engine.tasks().deadline(MAX_PROBE_WAIT))
+        self.service
+            .incidents
+            .wait_until(&self.ledger, &has_ended, self.service.tasks.deadline(MAX_PROBE_WAIT))
             .await
     }
 
@@ -175,7 +175,7 @@ impl DiagnosisTask {
         if let Some(reason) = &answered.summary.reason {
             return Err(reason.what.clone());
         }
-        let blobs = self.engine.bodies.as_ref();
+        let blobs = self.service.bodies.as_ref();
         let response = parse_evidence(blobs, &self.ledger, state, probe, |record, body| {
             Some(Response { reading: parse_response(record, body)?.1, body: body.to_vec() })
         });
@@ -204,8 +204,8 @@ impl DiagnosisTask {
                 .into_iter()
                 .collect::<Vec<_>>()
         };
-        self.engine.record_events(&self.ledger, &self.caller.actor.id, derive).await?;
-        let state = self.engine.state(&self.ledger).await?;
+        self.service.incidents.record_events(&self.ledger, &self.caller.actor.id, derive).await?;
+        let state = self.service.incidents.state(&self.ledger).await?;
         self.check_unredacted(&state).map(|()| diagnosis)
     }
 

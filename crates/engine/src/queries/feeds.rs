@@ -1,6 +1,6 @@
 //! Refreshes the queries that feed the timeline.
 
-use crate::Engine;
+use super::Queries;
 use crate::queries::runs::RunRequest;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
@@ -10,7 +10,6 @@ use api::records::{RunStarted, TimelineImportForm};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::model::actor::Actor;
 use ledger::model::command::CommandResult;
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
@@ -31,7 +30,7 @@ pub(crate) struct PendingImport {
 }
 
 impl PendingImport {
-    pub async fn run(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
+    pub async fn run(self, service: &Queries, ledger: &LedgerId, evidence: EvidenceId) {
         let Self { caller, command_id, kind, stream, reply } = self;
         let form = TimelineImportForm {
             evidence,
@@ -42,7 +41,7 @@ impl PendingImport {
             channel: String::new(),
             stream,
         };
-        let imported = engine.import_entries(&caller, ledger, &command_id, &form).await;
+        let imported = service.files.import_entries(&caller, ledger, &command_id, &form).await;
         if let Err(Err(error)) = reply.send(imported) {
             // The result is stored, so it can still be imported from its page.
             tracing::info!(%ledger, %evidence, %error, "a timeline import failed after its request had ended");
@@ -50,7 +49,7 @@ impl PendingImport {
     }
 }
 
-impl Engine {
+impl Queries {
     /// Reruns a feed's query up to the present and imports the new entries. `first` is the feed's
     /// first run.
     pub async fn feed_timeline(
@@ -98,7 +97,7 @@ impl Engine {
                 return Err(refuse("could not rerun the query", &reason.what, &reason.todo));
             }
         };
-        let mut result = match self.tasks().timeout(REPLY_TIMEOUT, imported).await {
+        let mut result = match self.tasks.timeout(REPLY_TIMEOUT, imported).await {
             Ok(Ok(result)) => result?,
             // The query is still pending, or this is a retry and the original request gets the
             // reply.
@@ -113,7 +112,7 @@ impl Engine {
                 });
             }
         };
-        let now = self.state(ledger).await?;
+        let now = self.incidents.state(ledger).await?;
         if let Some(at) =
             feeds(&now).into_iter().find(|feed| feed.first == first).and_then(|feed| feed.crowded)
         {

@@ -1,17 +1,18 @@
 //! Reads pasted text with the user's sources and time zone.
 
+use super::Queries;
 use super::runs::intervals::mentions_interval;
+use crate::failed;
 use crate::requests::actors::signed_in;
 use crate::requests::zones;
 use crate::tasks::spawn_blocking;
-use crate::{Engine, failed};
 use api::caller::Session;
 use api::error::ApiError;
 use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};
 use evidence::query::SourceKind;
 use std::collections::BTreeMap;
 
-impl Engine {
+impl Queries {
     /// A link with Grafana's intervals is read twice, because its query says which series to measure.
     pub(crate) async fn translate_paste(
         &self,
@@ -28,7 +29,7 @@ impl Engine {
             return Ok(pasted);
         }
         let actor = &signed_in(session)?.actor.id;
-        for known in self.visible_source_urls(session).await? {
+        for known in self.access.visible_source_urls(session).await? {
             if known.kind == SourceKind::Prometheus
                 && source.as_ref().is_none_or(|name| *name == known.name)
                 && let Some(secs) =
@@ -47,8 +48,10 @@ impl Engine {
         text: String,
         scrape_intervals: BTreeMap<String, u32>,
     ) -> Result<Pasted, ApiError> {
-        let (sources, described) =
-            (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
+        let (sources, described) = (
+            self.access.visible_source_urls(session).await?,
+            self.access.visible_sources(session).await?,
+        );
         let (zone, now) = (session.zone.clone(), self.clock.now());
         let translate = move || {
             let mut context = Context::new(&sources, now);

@@ -1,9 +1,9 @@
 //! Sends a query whose response is used once and not stored, for a watch or a reading of the present.
 
-use crate::Engine;
+use super::Queries;
 use crate::parsing::parse_blob;
-use crate::queries::effects::series_of;
-use crate::queries::redacted::reject_redacted;
+use crate::results::effects::series_of;
+use crate::results::redacted::reject_redacted;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Outcome, Reading, Series, Summary};
@@ -48,7 +48,7 @@ impl Peeked {
     }
 }
 
-impl Engine {
+impl Queries {
     pub(crate) async fn peek(&self, state: &State, request: QueryRequest) -> Peeked {
         let blobs = TransientBlobStore::new(self.bodies.clone());
         if let Some(rejection) = reject_redacted(state, &request.query) {
@@ -82,7 +82,7 @@ impl Engine {
             stream: reader.stream.clone(),
             who: reader.who.clone(),
         };
-        let state = self.state(reader.ledger).await.map_err(|error| error.to_string())?;
+        let state = self.incidents.state(reader.ledger).await.map_err(|error| error.to_string())?;
         let peeked = Box::pin(self.peek(&state, request)).await;
         let answer = match &peeked.outcome {
             QueryOutcome::Answered(answer) => answer,

@@ -1,6 +1,7 @@
 //! Explains and lifts the restrictions of stressed and paused sources.
 
-use crate::{Engine, failed};
+use super::Queries;
+use crate::failed;
 use api::caller::Session;
 use api::error::ApiError;
 use api::restrictions::{RestrictionReason, SourceRestriction};
@@ -16,7 +17,7 @@ use sources::clock::is_recent;
 /// How long a stressed source refuses a query that has failed.
 const RETRY_BAN_SECS: i64 = 5 * 60;
 
-impl Engine {
+impl Queries {
     /// Includes only the reasons of incidents that the session can see.
     pub(crate) async fn explain_restriction(
         &self,
@@ -26,9 +27,9 @@ impl Engine {
         let restrictions = Restrictions::load(self.store.as_ref()).await.map_err(failed)?;
         let mut reasons = Vec::new();
         for restriction in restrictions.list(source) {
-            let slug = self.find_slug(&restriction.ledger).await?;
-            let state = self.state(&restriction.ledger).await?;
-            if self.is_visible(session, &slug, &Audience::of(&state))
+            let slug = self.incidents.find_slug(&restriction.ledger).await?;
+            let state = self.incidents.state(&restriction.ledger).await?;
+            if self.access.is_visible(session, &slug, &Audience::of(&state))
                 && let Some(incident) = &state.incident
             {
                 let (title, text) = (incident.title.clone(), restriction.reason.clone());
@@ -45,13 +46,15 @@ impl Engine {
         source: &str,
     ) -> Result<(), ApiError> {
         let lifted = Event::Incident(IncidentEvent::SourceModeSet {
-            source: self.find_source(source)?.name,
+            source: self.catalog.find_source(source)?.name,
             mode: SourceMode::Normal,
             why: "Lifted by an administrator.".to_owned(),
         });
         let restrictions = Restrictions::load(self.store.as_ref()).await.map_err(failed)?;
         for restriction in restrictions.list(source) {
-            self.record_events(&restriction.ledger, admin, |_| vec![lifted.clone()]).await?;
+            self.incidents
+                .record_events(&restriction.ledger, admin, |_| vec![lifted.clone()])
+                .await?;
         }
         Ok(())
     }

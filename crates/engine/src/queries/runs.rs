@@ -3,29 +3,28 @@
 
 pub(super) mod intervals;
 mod long_ranges;
-mod orphans;
 mod shared;
 
+use super::Queries;
 use super::backoff::Backoff;
-use super::redacted::reject_redacted;
 use crate::commands::execute::Executed;
-use crate::incidents::incident_cache::PendingRuns;
+use crate::failed;
+use crate::incidents::open_runs::OpenRun;
+use crate::incidents::orphans::name_lease;
 use crate::queries::feeds::PendingImport;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
+use crate::results::redacted::reject_redacted;
 use crate::traps::Candidates;
-use crate::{Engine, failed};
 use api::caller::Caller;
 use api::error::ApiError;
 use api::plan::{Step, plan_query};
-use api::records::{Offer, QueuedQuery, RunForm, RunStarted, SourceDescription};
+use api::records::{Offer, RunForm, RunStarted};
 use evidence::import::paste::fill_intervals;
 use evidence::query::{Query, QuerySpec};
-use evidence::time::Micros;
 use intervals::{mentions_interval, refill_intervals};
 use ledger::access::authorization::{Act, may};
-use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
-use ledger::model::actor::Actor;
+use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, StreamKey};
 use ledger::model::command::{Command, EvidenceCommand, Expectation, SystemCommand};
 use ledger::model::event::{BlobRef, Event, EvidenceEvent, QueryEnd};
 use ledger::model::linked_runs::RunLink;
@@ -35,8 +34,6 @@ use scan::changes::ScanRequest;
 use shared::ScanKey;
 use sources::connectors::QueryForm;
 use sources::{Admission, Initiator, QueryOutcome, QueryRejection, QueryRequest};
-use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use store::coordination::Lease;
 use tokio_util::sync::CancellationToken;
@@ -47,56 +44,6 @@ const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(250);
 /// Short enough for another attempt during shutdown.
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(10);
-
-/// The runs of this process, so that they can be stopped.
-#[derive(Default)]
-pub(crate) struct Runs {
-    /// Never held across an await.
-    open: Mutex<HashMap<(LedgerId, EvidenceId), OpenRun>>,
-}
-
-/// A run whose outcome is not recorded yet.
-struct OpenRun {
-    source: String,
-    stream: StreamKey,
-    cancel: CancellationToken,
-    /// When saving the outcome first failed.
-    unsaved: Option<Micros>,
-}
-
-impl Runs {
-    fn open(&self) -> MutexGuard<'_, HashMap<(LedgerId, EvidenceId), OpenRun>> {
-        self.open.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Aborts a ledger's runs that are no longer pending.
-    pub(crate) fn abort_ended(&self, ledger: &LedgerId, pending: &PendingRuns) {
-        for ((run_ledger, evidence), run) in self.open().iter() {
-            if run_ledger == ledger && !pending.contains_key(evidence) {
-                run.cancel.cancel();
-            }
-        }
-    }
-
-    /// Lists a source's finished but unsaved runs as queue entries.
-    pub fn unsaved(&self, ledger: &LedgerId, slug: &Slug, source: &str) -> Vec<QueuedQuery> {
-        let open = self.open();
-        let own = open
-            .iter()
-            .filter(|((run_ledger, _), run)| run_ledger == ledger && run.source == source);
-        let to_queue_entry = |((_, evidence), run): (&(LedgerId, EvidenceId), &OpenRun)| {
-            Some(QueuedQuery {
-                slug: slug.clone(),
-                evidence: *evidence,
-                stream: run.stream.clone(),
-                since: run.unsaved?,
-                place: 0,
-                unsaved: true,
-            })
-        };
-        own.filter_map(to_queue_entry).collect()
-    }
-}
 
 /// Ends the command ID of the run that a comparison with episodes makes.
 pub(crate) const WIDER_STEP: &str = "wider";
@@ -171,7 +118,7 @@ pub(crate) fn find_initiator(request: &QueryRequest) -> Initiator {
     if request.who.0 == ids::SYSTEM { Initiator::Inquest } else { Initiator::User }
 }
 
-impl Engine {
+impl Queries {
     /// Queues a query. If it violates the source's policy, returns the reason and permitted
     /// alternatives.
     pub async fn run(
@@ -206,6 +153,7 @@ impl Engine {
         let describe = describe.or_else(|| repeat_check(state, rerun_of?, &query));
         self.sources.refresh_modes().await;
         let policy = self
+            .catalog
             .find_source(&source)?
             .limits
             .iter()
@@ -223,9 +171,9 @@ impl Engine {
             expects: request.expects,
         });
         // Authorize first, because a policy refusal reveals the source's limits.
-        let takes_stream = !self.plan_taking_for(state, caller, &command).is_empty();
+        let takes_stream = !self.access.plan_taking_for(state, caller, &command).is_empty();
         if takes_stream {
-            self.authorize_source(&caller.actor.id, &source).await?;
+            self.access.authorize_source(&caller.actor.id, &source).await?;
         } else {
             may(state, &caller.actor, Act::Write(&command))?;
         }
@@ -254,7 +202,7 @@ impl Engine {
                     reason,
                     question,
                 });
-                self.execute(caller, ledger, command_id, &attempt).await?;
+                self.writer.execute(caller, ledger, command_id, &attempt).await?;
             }
             let offers = not_sent
                 .offers
@@ -275,11 +223,11 @@ impl Engine {
         let is_probe = matches!(link, Some(RunLink::ProbeOf(_)));
         let description = (!is_probe).then(|| self.describe_query(&source, &query.ask)).flatten();
         let is_simulated = self.sources.find(&source).is_some_and(sources::Source::is_simulated);
-        let incident = self.load_incident_through(ledger, state.seq).await?;
-        let (engine, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
+        let incident = self.incidents.load_incident_through(ledger, state.seq).await?;
+        let (service, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
         // Spawn a task, so that a recorded query starts even if the client disconnects.
-        let task = self.tasks().spawn_drained("query", async move {
-            let claim = engine.claim_run(&incident.ledger, &command_id).await?;
+        let task = self.tasks.spawn_drained("query", async move {
+            let claim = service.claim_run(&incident.ledger, &command_id).await?;
             let add_links = move |events: &mut Vec<Event>| {
                 let Some(&Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) =
                     events.last()
@@ -302,8 +250,10 @@ impl Engine {
                     events.push(EvidenceEvent::MarkedSimulated { evidence, is_simulated }.into());
                 }
             };
-            let Executed { made: result, repeated } =
-                engine.execute_all(&caller, &incident, &command_id, &[command], &add_links).await?;
+            let Executed { made: result, repeated } = service
+                .writer
+                .execute_all(&caller, &incident, &command_id, &[command], &add_links)
+                .await?;
             let evidence = find_evidence(&result.ids)?;
             if !repeated {
                 let request = QueryRequest {
@@ -314,7 +264,7 @@ impl Engine {
                     stream,
                     who: caller.actor.id,
                 };
-                engine.start(evidence, request, admission, claim, then);
+                service.start(evidence, request, admission, claim, then);
             }
             Ok(RunStarted::InLine { evidence, query })
         });
@@ -351,14 +301,15 @@ impl Engine {
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
-        self.execute(
-            caller,
-            ledger,
-            command_id,
-            &Command::Evidence(EvidenceCommand::CancelQuery { evidence }),
-        )
-        .await
-        .map(drop)
+        self.writer
+            .execute(
+                caller,
+                ledger,
+                command_id,
+                &Command::Evidence(EvidenceCommand::CancelQuery { evidence }),
+            )
+            .await
+            .map(drop)
     }
 
     fn start(
@@ -377,16 +328,16 @@ impl Engine {
             cancel: cancel.clone(),
             unsaved: None,
         };
-        self.0.runs.open().insert(key.clone(), run);
-        let engine = self.clone();
-        self.tasks().spawn_drained("query", async move {
+        self.runs.open().insert(key.clone(), run);
+        let service = self.clone();
+        self.tasks.spawn_drained("query", async move {
             let is_scan = ScanRequest::from_query(&request.query).is_some();
             let is_from_first_look = request.who.0 == ids::SYSTEM;
             // The log explorer stores its rows itself, after the last of its requests.
             let may_have_rows = request.query.ask.statement().is_some();
-            let fetching = Box::pin(engine.fetch_or_reuse(evidence, request, cancel));
+            let fetching = Box::pin(service.fetch_or_reuse(evidence, request, cancel));
             // The traps are matched while the source works, so that the result need not wait.
-            let matching = Box::pin(engine.prepare_traps(&key.0, evidence));
+            let matching = Box::pin(service.traps.prepare_traps(&key.0, evidence));
             let (outcome, candidates) = futures::future::join(fetching, matching).await;
             let command = match outcome {
                 QueryOutcome::Answered(answer) => SystemCommand::RecordAnswer {
@@ -416,21 +367,21 @@ impl Engine {
             };
             drop(admission);
             if may_have_rows {
-                engine.store_view(&key.0, evidence, Some(&command)).await;
+                service.store_view(&key.0, evidence, Some(&command)).await;
             }
-            engine.record_end(&key, &command, candidates).await;
+            service.record_end(&key, &command, candidates).await;
             if is_from_first_look
                 && let SystemCommand::RecordAnswer { raw: Some(raw), .. } = &command
             {
-                engine.remove_if_withheld(&key.0, evidence, raw).await;
+                service.remove_if_withheld(&key.0, evidence, raw).await;
             }
             if is_scan {
-                engine.set_progress(&key.0, evidence, None).await;
+                service.analyzer.set_progress(&key.0, evidence, None).await;
             }
             drop(claim);
-            engine.0.runs.open().remove(&key);
+            service.runs.open().remove(&key);
             if let Some(then) = then {
-                then.run(&engine, &key.0, evidence).await;
+                then.run(&service, &key.0, evidence).await;
             }
         });
     }
@@ -476,7 +427,7 @@ impl Engine {
     /// After a redaction or deletion, the result of a first look is not recorded. After a failure
     /// here, the next sweep removes its response.
     async fn remove_if_withheld(&self, ledger: &LedgerId, evidence: EvidenceId, raw: &BlobRef) {
-        let Ok(state) = self.state(ledger).await else { return };
+        let Ok(state) = self.incidents.state(ledger).await else { return };
         if state.evidence.get(&evidence).and_then(|record| record.blob()).is_none()
             && let Err(error) = self.bodies.remove(ledger, &raw.body).await
         {
@@ -494,32 +445,30 @@ impl Engine {
     ) {
         let (ledger, evidence) = key;
         let mut backoff = Backoff::new(FIRST_RETRY_DELAY, MAX_RETRY_DELAY);
-        while let Err(error) = self.record_with_traps(ledger, command, candidates.take()).await {
+        while let Err(error) =
+            self.writer.record_with_traps(ledger, command, candidates.take()).await
+        {
             tracing::error!(%ledger, %evidence, %error, delay = ?backoff.delay, "the end of a run could not be written; trying again after a pause");
-            if let Some(run) = self.0.runs.open().get_mut(key) {
+            if let Some(run) = self.runs.open().get_mut(key) {
                 run.unsaved.get_or_insert(self.clock.now());
             }
-            backoff.pause(self.tasks()).await;
+            backoff.pause(&self.tasks).await;
         }
     }
 
     /// The number of queued and running queries in this process.
     pub fn open_runs(&self) -> usize {
-        self.0.runs.open().len()
+        self.runs.open().len()
     }
 
     /// Waits until every run is recorded, for at most `limit`.
     pub async fn wait_for_runs(&self, limit: Duration) {
-        if self.tasks().drain(limit).await.is_err() {
+        if self.tasks.drain(limit).await.is_err() {
             tracing::warn!(
                 open = self.open_runs(),
                 "runs were left open; another server or the next start ends them"
             );
         }
-    }
-
-    pub(crate) fn find_source(&self, source: &str) -> Result<SourceDescription, ApiError> {
-        self.describe_source(source).ok_or_else(|| no_source(source))
     }
 
     /// Resolves relative times and defaults. Grafana's intervals can still change before the query is
@@ -530,7 +479,7 @@ impl Engine {
         form: &RunForm,
         source: &str,
     ) -> Result<Query, ApiError> {
-        let times = self.utc_query_times(state);
+        let times = self.times.utc_query_times(state);
         let target = self.sources.find(source).ok_or_else(|| no_source(source))?;
         let config = target.config();
         let descriptor = target.descriptor();
@@ -568,6 +517,15 @@ impl Engine {
         })?;
         Ok(Query { ask: spec, window: plan.window })
     }
+
+    pub(super) async fn claim_run(
+        &self,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+    ) -> Result<Lease, ApiError> {
+        crate::commands::execute::check_command_id(command_id)?;
+        self.coordination.hold(&name_lease(ledger, command_id)).await.map_err(failed)
+    }
 }
 
 pub(crate) fn find_evidence(created: &[AnyId]) -> Result<EvidenceId, ApiError> {
@@ -593,7 +551,7 @@ pub(crate) fn source_of(state: &State, stream: &StreamKey) -> Result<String, Api
     })
 }
 
-pub(super) fn no_source(source: &str) -> ApiError {
+pub(crate) fn no_source(source: &str) -> ApiError {
     let why = format!("the source {source} is not configured on this server");
     let hint = "Ask the server's administrator to add it to the configuration file.";
     Refusal::new(RefusalKind::Missing, OPERATION, why, hint).into()

@@ -1,28 +1,24 @@
 //! Runs a scan of metrics as one query, and shares the progress of scans between servers.
 
+use super::Queries;
 use super::runs::find_initiator;
-use crate::Engine;
 use crate::tasks::spawn_blocking;
 use evidence::reading::Reason;
-use ledger::id::{EvidenceId, LedgerId};
+use ledger::id::EvidenceId;
 use scan::changes::{
     self, CustomEntries, EarlierSearch, Interruption, Limits, Reply, Report, Request, ScanRequest,
     Transport,
 };
 use sources::connectors::Response;
 use sources::{Answer, QueryOutcome, QueryRejection, QueryRequest, ScanStep};
-use std::time::{Duration, Instant};
-use store::coordination::Retention;
+use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
 
-/// Covers a server that stops without clearing its progress.
-const PROGRESS_RETENTION: Retention = Retention::Expiring(Duration::from_secs(120));
-
-impl Engine {
+impl Queries {
     /// Extends the catalog of instrumentation for later scans. Only the first call has an effect.
     pub fn set_custom_entries(&self, entries: CustomEntries) {
-        self.0.custom_entries.get_or_init(|| entries);
+        self.custom_entries.get_or_init(|| entries);
     }
 
     /// A scan that is stopped keeps what it has found.
@@ -46,7 +42,7 @@ impl Engine {
         let mut transport = SourceTransport::new(self.clone(), request, cancel.clone());
         transport.evidence = Some(evidence);
         let roles = self.sources.roles(&source);
-        let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
+        let custom = self.custom_entries.get().cloned().unwrap_or_default();
         let run = spawn_blocking(move || match search {
             Some(search) => search.run(roles, &custom, limits, &mut transport),
             None => changes::scan(&scan, roles, &custom, limits, &mut transport),
@@ -58,10 +54,12 @@ impl Engine {
             Err(error) => return fail("the scan failed", &error, "Please report this bug"),
         };
         // Deleting an incident also cancels its queries.
-        if cancel.is_cancelled() && (report.is_empty() || self.state(&ledger).await.is_err()) {
+        if cancel.is_cancelled()
+            && (report.is_empty() || self.incidents.state(&ledger).await.is_err())
+        {
             return QueryOutcome::Cancelled;
         }
-        match self.store_bytes(&ledger, "text/plain; charset=utf-8", &body).await {
+        match self.incidents.store_bytes(&ledger, "text/plain; charset=utf-8", &body).await {
             Ok(raw) => QueryOutcome::Answered(Box::new(Answer {
                 summary: report.to_reading().summary(),
                 raw: Some(raw),
@@ -74,38 +72,6 @@ impl Engine {
             Err(error) => fail("the scan could not be stored", &error, error.hint()),
         }
     }
-
-    /// `None` says that the scan has ended. Progress is a courtesy, so a failure is only logged.
-    pub(crate) async fn set_progress(
-        &self,
-        ledger: &LedgerId,
-        scan: EvidenceId,
-        progress: Option<String>,
-    ) {
-        let key = name_progress(ledger, scan);
-        let set = self.coordination().update(
-            &key,
-            PROGRESS_RETENTION,
-            |value: &mut Option<String>, _| {
-                value.clone_from(&progress);
-            },
-        );
-        if let Err(error) = set.await {
-            tracing::debug!(%error, "could not share the progress of a scan");
-        }
-    }
-
-    pub(crate) async fn read_progress(
-        &self,
-        ledger: &LedgerId,
-        scan: EvidenceId,
-    ) -> Option<String> {
-        self.coordination().get::<Option<String>>(&name_progress(ledger, scan)).await.ok()?
-    }
-}
-
-fn name_progress(ledger: &LedgerId, scan: EvidenceId) -> String {
-    format!("scan/{ledger}/{scan}")
 }
 
 fn fail(what: &str, error: &dyn std::error::Error, hint: &str) -> QueryOutcome {
@@ -115,7 +81,7 @@ fn fail(what: &str, error: &dyn std::error::Error, hint: &str) -> QueryOutcome {
 
 /// Used on a blocking thread.
 pub(super) struct SourceTransport {
-    engine: Engine,
+    service: Queries,
     runtime: Handle,
     /// The scan whose progress is shared.
     evidence: Option<EvidenceId>,
@@ -124,8 +90,8 @@ pub(super) struct SourceTransport {
 }
 
 impl SourceTransport {
-    pub fn new(engine: Engine, request: QueryRequest, cancel: CancellationToken) -> Self {
-        Self { engine, runtime: Handle::current(), evidence: None, request, cancel }
+    pub fn new(service: Queries, request: QueryRequest, cancel: CancellationToken) -> Self {
+        Self { service, runtime: Handle::current(), evidence: None, request, cancel }
     }
 
     fn read_reply(&self, response: Response) -> Result<Reply, Reason> {
@@ -157,7 +123,7 @@ impl Transport for SourceTransport {
         receive: &mut dyn FnMut(Result<Reply, Reason>),
     ) -> Result<Reply, Interruption> {
         let later: Vec<ScanStep<'_>> = later.iter().map(to_step).collect();
-        let send = self.engine.sources.send_scan_steps(&self.request, to_step(request), &later);
+        let send = self.service.sources.send_scan_steps(&self.request, to_step(request), &later);
         let send = find_initiator(&self.request).scope(send);
         let sent = self.runtime.block_on(self.cancel.run_until_cancelled(send));
         let (response, others) =
@@ -171,7 +137,11 @@ impl Transport for SourceTransport {
     fn publish(&mut self, report: &Report) {
         let Some(evidence) = self.evidence else { return };
         let progress = serde_json::to_string(report).ok();
-        self.runtime.block_on(self.engine.set_progress(&self.request.ledger, evidence, progress));
+        self.runtime.block_on(self.service.analyzer.set_progress(
+            &self.request.ledger,
+            evidence,
+            progress,
+        ));
     }
 }
 

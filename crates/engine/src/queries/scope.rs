@@ -1,11 +1,12 @@
 //! Asks a source of metrics about the scope of an incident, within the source's policy for scans.
 
+use super::Queries;
 use super::scan::SourceTransport;
+use crate::failed;
 use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::queries::targets::SourceFacts;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
-use crate::{Engine, failed};
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::query::{Query, QuerySpec};
@@ -21,12 +22,12 @@ use tokio_util::sync::CancellationToken;
 /// A search that is ready to be sent. Whoever sends it must have authorized the reader for its source.
 pub(crate) struct ScopeLookup {
     pub search: ScopeSearch,
-    engine: Engine,
+    service: Queries,
     ledger: LedgerId,
     stream: StreamKey,
 }
 
-impl Engine {
+impl Queries {
     /// Prepares a search that starts from the incident's scope. It uses the source on which the scope was
     /// measured, or else that of the alert's chart, or else the first. `None` without a live source of
     /// metrics.
@@ -57,10 +58,10 @@ impl Engine {
         if let Some(chart) = chart {
             search.add_rule(chart.query.ask.text());
         }
-        search.custom = self.0.custom_entries.get().cloned().unwrap_or_default();
+        search.custom = self.custom_entries.get().cloned().unwrap_or_default();
         Some(ScopeLookup {
             search,
-            engine: self.clone(),
+            service: self.clone(),
             ledger: ledger.clone(),
             stream: target.stream,
         })
@@ -86,8 +87,8 @@ impl ScopeLookup {
         reader: &ActorId,
         ask: fn(&ScopeSearch, &mut dyn Transport) -> Result<T, Reason>,
     ) -> Result<T, ApiError> {
-        let Self { search, engine, ledger, stream } = self;
-        engine.sources.refresh_modes().await;
+        let Self { search, service, ledger, stream } = self;
+        service.sources.refresh_modes().await;
         let request = QueryRequest {
             source: search.source.clone(),
             query: Query { ask: QuerySpec::promql_instant("up"), window: search.windows.incident },
@@ -97,7 +98,7 @@ impl ScopeLookup {
             who: reader.clone(),
         };
         let cancel = CancellationToken::new();
-        let mut transport = SourceTransport::new(engine, request, cancel.clone());
+        let mut transport = SourceTransport::new(service, request, cancel.clone());
         let _cancel_on_drop = cancel.drop_guard();
         let answer = spawn_blocking(move || ask(&search, &mut transport)).await;
         answer.map_err(failed)?.map_err(|reason| {

@@ -3,74 +3,26 @@
 //! The form shows a call only if submitting it unchanged repeats that call. For example, it cannot
 //! show `search {"index":""}`, because an empty field is omitted. Such a call is edited as text.
 
-mod arguments;
-mod schema;
+pub(crate) mod arguments;
+pub(crate) mod schema;
 
-use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
-use api::caller::Session;
-use api::error::ApiError;
-use api::tools::{ToolForm, TypedArgument};
+use super::Queries;
+use api::tools::ToolForm;
 use arguments::{describe_field, parse_arguments, write_value};
 use evidence::query::mcp::{ToolCall, ToolDescription};
-use ledger::id::{Slug, StreamKey};
 use schema::{Parameter, fits_form, list_parameters};
 use serde_json::{Map, Value};
-use std::time::Duration;
 
-/// The page waits no longer for the list of tools. The request goes on, and fills the cache.
-const MAX_PAGE_DELAY: Duration = Duration::from_millis(1_500);
 /// About four lines of the form.
-const MAX_DESCRIPTION_CHARS: usize = 500;
+pub(crate) const MAX_DESCRIPTION_CHARS: usize = 500;
 
-impl Engine {
-    /// `text` is a call or a tool's name. Without one, the first tool is chosen.
-    pub(crate) async fn build_tool_form(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        stream: &StreamKey,
-        text: &str,
-    ) -> Result<ToolForm, ApiError> {
-        let source = self.authorize_completion(session, slug, stream).await?;
-        let mut form = ToolForm::default();
-        form.tools = self.sources.find(&source).ok_or(ApiError::Missing)?.allowed_tools().to_vec();
-        form.chosen = match ToolCall::split(text) {
-            ("", _) => form.tools.first().ok_or(ApiError::Missing)?.clone(),
-            (name, _) => name.to_owned(),
-        };
-        let (engine, name) = (self.clone(), form.chosen.clone());
-        let lookup = self
-            .tasks()
-            .spawn("tool_listing", async move { engine.find_tool(&source, &name).await });
-        let tool = match self.tasks().timeout(MAX_PAGE_DELAY, lookup).await {
-            Ok(finished) => finished.map_err(failed)?,
-            Err(_) => Err("the source has not listed its tools yet".to_owned()),
-        };
-        form.obstacle = tool.and_then(|tool| fill_form(&mut form, &tool, text)).err();
-        Ok(form)
-    }
-
-    /// Returns the text of the call.
-    pub(crate) async fn convert_tool_form(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        stream: &StreamKey,
-        tool: &str,
-        typed: &[TypedArgument],
-    ) -> Result<String, ApiError> {
-        let source = self.authorize_completion(session, slug, stream).await?;
-        let tool = self.find_tool(&source, tool).await.map_err(|cause| {
-            refuse("could not call the tool", cause, "Try again, or write the call as text.")
-        })?;
-        let typed = typed.iter().map(|argument| (argument.name.as_str(), argument.value.as_str()));
-        let arguments = parse_arguments(&list_parameters(&tool.input_schema), typed)?;
-        Ok(ToolCall::new(&tool.name, arguments).to_string())
-    }
-
+impl Queries {
     /// The error is the cause, for people to read.
-    async fn find_tool(&self, source: &str, name: &str) -> Result<ToolDescription, String> {
+    pub(crate) async fn find_tool(
+        &self,
+        source: &str,
+        name: &str,
+    ) -> Result<ToolDescription, String> {
         let allowed = self.sources.find(source).map(sources::Source::allowed_tools);
         if !allowed.unwrap_or_default().iter().any(|allowed| allowed == name) {
             return Err(format!("{name} is not one of this source's allowed tools"));
@@ -87,7 +39,24 @@ impl Engine {
     }
 }
 
-fn fill_form(form: &mut ToolForm, tool: &ToolDescription, text: &str) -> Result<(), String> {
+/// Puts a server's text on one line, without the characters that could hide or reorder it.
+pub(crate) fn to_plain_text(text: &str, max_chars: usize) -> String {
+    let is_invisible = |letter: char| {
+        letter.is_control() || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    };
+    let words = text.split(|letter: char| letter.is_whitespace() || is_invisible(letter));
+    let mut line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    if let Some((end, _)) = line.char_indices().nth(max_chars) {
+        line.replace_range(end.., "…");
+    }
+    line
+}
+
+pub(crate) fn fill_form(
+    form: &mut ToolForm,
+    tool: &ToolDescription,
+    text: &str,
+) -> Result<(), String> {
     let parameters = list_parameters(&tool.input_schema);
     form.description = to_plain_text(&tool.description, MAX_DESCRIPTION_CHARS);
     let given =
@@ -107,17 +76,4 @@ fn is_repeatable(parameters: &[Parameter], given: &Map<String, Value>) -> bool {
         .collect();
     let typed = written.iter().map(|(name, text)| (*name, text.as_str()));
     parse_arguments(parameters, typed).is_ok_and(|parsed| parsed == *given)
-}
-
-/// Puts a server's text on one line, without the characters that could hide or reorder it.
-fn to_plain_text(text: &str, max_chars: usize) -> String {
-    let is_invisible = |letter: char| {
-        letter.is_control() || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-    };
-    let words = text.split(|letter: char| letter.is_whitespace() || is_invisible(letter));
-    let mut line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-    if let Some((end, _)) = line.char_indices().nth(max_chars) {
-        line.replace_range(end.., "…");
-    }
-    line
 }

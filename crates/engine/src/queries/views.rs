@@ -1,10 +1,11 @@
 //! Loads the payloads of result views, and stores those whose rows Inquest computes.
 
+use super::Queries;
 use super::backoff::Backoff;
+use crate::failed;
 use crate::parsing::{StoredEvidence, hold_memory, raw_of, replies, require_reads};
 use crate::requests::actors::system_actor;
-use crate::result_views::{self, Payload, Rows, View};
-use crate::{Engine, failed};
+use crate::result_views::{self, Rows, View};
 use api::error::ApiError;
 use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, Statement, mcp};
@@ -25,20 +26,7 @@ use std::time::Duration;
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(500);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(60);
 
-impl Engine {
-    /// The payload of a result's view. `None` if it has none or its rows cannot be cited, and
-    /// `Missing` if they were redacted.
-    pub async fn load_view(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        id: EvidenceId,
-    ) -> Result<Option<Box<dyn Payload>>, ApiError> {
-        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
-        require_reads(result_views::load(&stored, View::find(state, id).filter(View::is_citable)))
-            .await
-    }
-
+impl Queries {
     /// Stores the rows of a result unless they are stored or need not be. `answer` is recorded
     /// afterwards, so that nobody sees the result without its rows.
     ///
@@ -51,12 +39,12 @@ impl Engine {
         answer: Option<&SystemCommand>,
     ) {
         if !self.store_view_once(ledger, id, answer).await {
-            let (engine, ledger, answer) = (self.clone(), ledger.clone(), answer.cloned());
-            self.tasks().spawn("result_view", async move {
+            let (service, ledger, answer) = (self.clone(), ledger.clone(), answer.cloned());
+            self.tasks.spawn("result_view", async move {
                 let mut backoff = Backoff::new(FIRST_RETRY_DELAY, MAX_RETRY_DELAY);
-                backoff.pause(engine.tasks()).await;
-                while !engine.store_view_once(&ledger, id, answer.as_ref()).await {
-                    backoff.pause(engine.tasks()).await;
+                backoff.pause(&service.tasks).await;
+                while !service.store_view_once(&ledger, id, answer.as_ref()).await {
+                    backoff.pause(&service.tasks).await;
                 }
             });
         }
@@ -82,7 +70,7 @@ impl Engine {
         id: EvidenceId,
         answer: Option<&SystemCommand>,
     ) -> Result<(), ApiError> {
-        let mut state = self.state(ledger).await?;
+        let mut state = self.incidents.state(ledger).await?;
         let view = View::find(&state, id);
         let is_reply = state.find_run(id).is_some_and(|run| run.query.ask.is_tool_call());
         let view_name = match view {
@@ -105,11 +93,12 @@ impl Engine {
             if view.is_none() {
                 return replies::write_rows(stored, id).await;
             }
-            let payload = result_views::load(&self.open_context(ledger, &state), view).await?;
+            let payload =
+                result_views::load(&self.analyzer.open_context(ledger, &state), view).await?;
             payload.map(|payload| payload.to_json().map_err(failed)).transpose()
         };
         let Some(json) = require_reads(hold_memory(write_rows)).await? else { return Ok(()) };
-        let raw = self.store_bytes(ledger, "application/json", json.as_bytes()).await;
+        let raw = self.incidents.store_bytes(ledger, "application/json", json.as_bytes()).await;
         let raw = raw.map_err(failed)?;
         let now = self.clock.now();
         let mut statement = Statement::new(STORED_ROWS, &format!("Rows of {id}"));
@@ -145,8 +134,8 @@ impl Engine {
                 answered,
             ]
         };
-        self.record_events(ledger, &system_actor().id, derive).await?;
-        let state = self.state(ledger).await?;
+        self.incidents.record_events(ledger, &system_actor().id, derive).await?;
+        let state = self.incidents.state(ledger).await?;
         if !state.evidence.values().rev().any(|it| raw_of(it) == Some(&raw)) {
             self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
         }

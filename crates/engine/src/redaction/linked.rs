@@ -3,8 +3,8 @@
 //! Only notifications are copied between incidents. So a text is redacted in another incident if the
 //! alerts of both have it, and a whole notification takes its originals and copies along.
 
-use super::{Plans, Target, list_blobs, summarize};
-use crate::Engine;
+use super::{Plans, Redactor, Target, list_blobs, summarize};
+use crate::incidents::links::{is_moved, list_linked};
 use crate::incidents::listing::Summary;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
@@ -13,14 +13,13 @@ use api::error::ApiError;
 use api::records::{LinkedRedaction, LinkedRedactions, RedactForm, RedactionScope};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::TimelineEntryKind;
-use ledger::model::state::{EvidenceKind, State};
-use ledger::model::webhook::{MOVED_NOTIFICATION_TITLE, is_notification};
+use ledger::model::state::State;
+use ledger::model::webhook::is_notification;
 use ledger_format::redaction::Secret;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use store::coordination::Lease;
 
-impl Engine {
+impl Redactor {
     /// What the form removes from each incident, including the one in which it was sent.
     pub(super) async fn find_targets(
         &self,
@@ -30,9 +29,9 @@ impl Engine {
         let (text, evidence) = (form.text.clone(), form.evidence.into_iter().collect());
         let mut own = Target { text, evidence, is_linked: false };
         let mut targets = BTreeMap::new();
-        let state = self.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         if !state.list_alert_groups().is_empty() {
-            let summaries = self.list_all_summaries().await?;
+            let summaries = self.incidents.list_all_summaries().await?;
             let named = form.evidence.filter(|id| is_notification(&state, *id));
             let notification = match named {
                 Some(id) => self.read_notification(ledger, &state, id).await?,
@@ -40,7 +39,7 @@ impl Engine {
             };
             let has_text = self.alerts_contain(ledger, &state, &form.text).await?;
             for Summary { ledger: other, .. } in list_linked(&summaries, ledger) {
-                let other_state = self.state(other).await?;
+                let other_state = self.incidents.state(other).await?;
                 let mut copies = match &notification {
                     Some(notification) => {
                         self.find_copies(other, &other_state, notification).await?
@@ -72,14 +71,14 @@ impl Engine {
         &self,
         ledger: &LedgerId,
     ) -> Result<Vec<Lease>, ApiError> {
-        if self.state(ledger).await?.list_alert_groups().is_empty() {
+        if self.incidents.state(ledger).await?.list_alert_groups().is_empty() {
             return Ok(Vec::new());
         }
         let groups = async {
-            let summaries = self.list_all_summaries().await?;
+            let summaries = self.incidents.list_all_summaries().await?;
             Ok(list_groups(&list_linked(&summaries, ledger)))
         };
-        self.stop_notifications(groups).await
+        self.alerts.stop_notifications(groups).await
     }
 
     pub(super) async fn describe_linked(
@@ -90,8 +89,8 @@ impl Engine {
     ) -> Result<LinkedRedactions, ApiError> {
         let mut linked = LinkedRedactions::default();
         for (ledger, plan) in plans {
-            let slug = self.find_slug(ledger).await?;
-            let state = match self.authorize_incident(session, &slug).await {
+            let slug = self.incidents.find_slug(ledger).await?;
+            let state = match self.access.authorize_incident(session, &slug).await {
                 Ok((_, state)) => state,
                 Err(ApiError::Missing) => {
                     linked.hidden += 1;
@@ -170,26 +169,6 @@ impl Engine {
     }
 }
 
-/// The incident and all that it is linked to, however many merges and moves lie between. The chain also
-/// leads through a deleted incident, which both of its neighbours name.
-pub(super) fn list_linked<'a>(summaries: &'a [Arc<Summary>], start: &LedgerId) -> Vec<&'a Summary> {
-    let mut neighbours: BTreeMap<&LedgerId, Vec<&LedgerId>> = BTreeMap::new();
-    for summary in summaries {
-        let transfers = &summary.alerts.transfers;
-        let destinations = transfers.departures.iter().map(|departure| &departure.to);
-        for other in destinations.chain(transfers.arrivals.iter().map(|arrival| &arrival.from)) {
-            neighbours.entry(&summary.ledger).or_default().push(other);
-            neighbours.entry(other).or_default().push(&summary.ledger);
-        }
-    }
-    let (mut linked, mut waiting) = (BTreeSet::new(), vec![start]);
-    while let Some(ledger) = waiting.pop() {
-        linked.insert(ledger);
-        waiting.extend(neighbours.remove(ledger).unwrap_or_default());
-    }
-    summaries.iter().map(Arc::as_ref).filter(|summary| linked.contains(&summary.ledger)).collect()
-}
-
 fn list_groups(incidents: &[&Summary]) -> Vec<String> {
     let groups: BTreeSet<_> = incidents.iter().flat_map(|one| &one.alerts.groups).collect();
     groups.into_iter().cloned().collect()
@@ -209,16 +188,4 @@ fn list_alert_texts(state: &State) -> Vec<String> {
     let alerts = state.moments.values().filter(|entry| entry.kind == TimelineEntryKind::Alert);
     texts.extend(alerts.map(|entry| entry.text.clone()));
     texts
-}
-
-/// Empty for a query.
-pub(super) fn find_title(state: &State, id: EvidenceId) -> &str {
-    match state.evidence.get(&id).map(|record| &record.what) {
-        Some(EvidenceKind::Material { title, .. }) => title,
-        _ => "",
-    }
-}
-
-pub(super) fn is_moved(state: &State, id: EvidenceId) -> bool {
-    find_title(state, id) == MOVED_NOTIFICATION_TITLE
 }

@@ -3,7 +3,7 @@
 //! It edits the stored JSON, so that an event keeps its version and the fields of later releases.
 
 use super::derived::Reach;
-use crate::alerts::Leads;
+use crate::analyses::leads::Leads;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::{
     ActionEvent, CitationKind, Cite, Event, EvidenceEvent, FindingEvent, HypothesisEvent,

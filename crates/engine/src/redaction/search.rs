@@ -2,8 +2,7 @@
 //!
 //! The body is not parsed, because truncated responses and multi-document files are not valid JSON.
 
-use super::MIN_TEXT_CHARS;
-use crate::Engine;
+use super::{MIN_TEXT_CHARS, Redactor};
 use crate::parsing::scan_for_redaction;
 use api::error::ApiError;
 use file_readers::input::Decoder;
@@ -22,7 +21,7 @@ const MAX_ESCAPE_DEPTH: usize = 5;
 /// A URL is encoded again for each redirect that passes it on as a parameter.
 const MAX_PERCENT_DEPTH: usize = 5;
 
-impl Engine {
+impl Redactor {
     /// Searches the stored bytes, and also the decoded text that is shown for a file.
     pub(super) async fn blob_contains(
         &self,

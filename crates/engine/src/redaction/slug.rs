@@ -1,9 +1,9 @@
 //! An incident's slug is derived from its first title, so redacting that title also changes the
 //! slug.
 
-use super::REDACTION_FAILED;
+use super::{REDACTION_FAILED, Redactor};
+use crate::failed;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::secrets::mask;
 use ledger::id::{LedgerId, Slug, slug_of};
@@ -12,7 +12,7 @@ use ledger::replay::apply::Content;
 use ledger_format::decode;
 use ledger_format::redaction::Secret;
 
-impl Engine {
+impl Redactor {
     /// Renames the incident if any part of `text` went into its slug.
     pub(super) async fn redact_slug(&self, ledger: &LedgerId, text: &str) -> Result<(), ApiError> {
         let first = self.store.read_after(ledger, 0, 1).await.map_err(failed)?;
@@ -21,7 +21,8 @@ impl Engine {
         else {
             return Ok(());
         };
-        let Some(base) = replacement_slug(&self.find_slug(ledger).await?.0, &title, text) else {
+        let Some(base) = replacement_slug(&self.incidents.find_slug(ledger).await?.0, &title, text)
+        else {
             return Ok(());
         };
         for number in 1..1000 {

@@ -1,7 +1,6 @@
 //! Finds the files in which a redaction could miss its text.
 
-use super::list_blobs;
-use crate::Engine;
+use super::{Redactor, list_blobs};
 use crate::parsing::scan_for_redaction;
 use api::error::ApiError;
 use file_readers::input::Decoder;
@@ -10,7 +9,7 @@ use ledger::model::event::Material;
 use ledger::model::state::{EvidenceKind, State};
 use std::io::Read;
 
-impl Engine {
+impl Redactor {
     /// Judges a file by its content, because its name and media type are only the uploader's word.
     pub(super) async fn find_unsearchable(
         &self,

@@ -8,10 +8,10 @@
 //! rebuilt sentence now has `[redacted]` there, and replaces the stored one. If the stored version words
 //! that sentence differently, only the words that the rebuilt report has lost are replaced.
 
-use super::RedactionPlan;
 use super::derived::Reach;
+use super::{RedactionPlan, Redactor};
 use crate::exports::versions::{AnsweredRequest, VersionContent, find_content};
-use crate::{Engine, failed};
+use crate::failed;
 use api::error::ApiError;
 use ledger::id::{AnyId, BlobId, LedgerId};
 use ledger::model::actor::Names;
@@ -57,7 +57,7 @@ pub(super) struct RewrittenVersions {
     pub copies: Vec<StoredVersion>,
 }
 
-impl Engine {
+impl Redactor {
     /// Stores a redacted copy of each version that the plan changes.
     pub(super) async fn rewrite_versions(
         &self,
@@ -71,7 +71,7 @@ impl Engine {
             return Ok(rewritten);
         }
         let records = read_all(self.store.as_ref(), ledger).await.map_err(failed)?;
-        let names = self.load_incident_names(state).await?;
+        let names = self.access.load_incident_names(state).await?;
         for version in &state.published {
             let Some(mut stored) = find_content(state, version) else { continue };
             let eraser = Eraser::new(version, &records, &names, plan, secret);
@@ -96,13 +96,13 @@ impl Engine {
         stored: &mut StoredVersion,
         eraser: &Eraser<'_>,
     ) -> Result<Option<BlobId>, ApiError> {
-        let mut content = self.read_version(ledger, stored).await?;
+        let mut content = self.reports.read_version(ledger, stored).await?;
         let original = json!(content);
         eraser.erase(&mut content).map_err(failed)?;
         if json!(content) == original {
             return Ok(None);
         }
-        let blob = self.write_version(ledger, &content).await?;
+        let blob = self.reports.write_version(ledger, &content).await?;
         Ok(Some(std::mem::replace(&mut stored.blob, blob).body))
     }
 }

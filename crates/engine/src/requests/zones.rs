@@ -1,17 +1,25 @@
 //! Looks up IANA time zones, and builds the context of typed times.
 
-use crate::Engine;
 use api::caller::Session;
 use api::error::ApiError;
 use chrono::{DateTime, Offset, TimeDelta, TimeZone, Utc};
 use chrono_tz::Tz;
 use evidence::time::{Micros, TimeContext, Zone};
 use ledger::model::state::State;
+use sources::Sources;
+use sources::clock::Clock;
 
 /// Offset transitions are computed for ten years in each direction.
 const WEEKS: i64 = 520;
 
-impl Engine {
+/// Reads the times that a caller has typed, in their zone.
+#[derive(Clone)]
+pub struct Times {
+    pub sources: Sources,
+    pub clock: Clock,
+}
+
+impl Times {
     /// The context of the time at which something happened.
     pub(crate) fn event_times(&self, session: &Session) -> TimeContext {
         TimeContext::new(self.clock.now()).with_zone(self.find_session_zone(session))

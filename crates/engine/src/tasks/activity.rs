@@ -35,7 +35,7 @@ struct Entries {
 }
 
 /// Keeps a piece of work counted until it is dropped, which a panic or an abort also does.
-pub(crate) struct Ticket {
+pub struct Ticket {
     activity: Activity,
     name: &'static str,
     id: u64,

@@ -15,7 +15,7 @@ type AnyOutput = Box<dyn Any + Send>;
 pub(super) type Work = BoxFuture<'static, AnyOutput>;
 
 /// The output of a task, or an error if the task panicked or was aborted.
-pub(crate) struct Task<T> {
+pub struct Task<T> {
     handle: JoinHandle<AnyOutput>,
     output: PhantomData<fn() -> T>,
 }

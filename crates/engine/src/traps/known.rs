@@ -3,7 +3,9 @@
 //! A saved trap is stored only in its own incident. Redacting it there, or making that incident
 //! private, therefore takes effect everywhere.
 
-use crate::{Engine, failed};
+use super::Traps;
+use crate::caches::Derived;
+use crate::failed;
 use api::error::ApiError;
 use api::traps::TrapOrigin;
 use ledger::id::{LedgerId, Slug};
@@ -14,7 +16,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use traps::{InvalidTrap, Trap};
 
 #[derive(Clone)]
-pub(super) struct KnownTrap {
+pub(crate) struct KnownTrap {
     pub trap: Arc<Trap>,
     pub origin: TrapOrigin,
 }
@@ -33,10 +35,6 @@ pub(crate) struct Library {
 }
 
 impl Library {
-    pub(crate) fn forget(&self, ledger: &LedgerId) {
-        self.shared().remove(ledger);
-    }
-
     fn catalog(&self) -> &[KnownTrap] {
         self.catalog.get_or_init(|| {
             let custom = self.custom.get_or_init(Vec::new);
@@ -57,15 +55,15 @@ impl Library {
     }
 }
 
-impl Engine {
+impl Traps {
     /// Extends the catalog, replacing built-in traps with the same ID. Has no effect once a trap
     /// has been used.
     pub fn add_traps(&self, traps: Vec<Trap>) {
-        self.0.traps.custom.get_or_init(|| traps);
+        self.memory.library.custom.get_or_init(|| traps);
     }
 
     /// Loads other incidents, so the caller must not hold an incident's lock.
-    pub(super) async fn load_traps(
+    pub(crate) async fn load_traps(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -79,18 +77,19 @@ impl Engine {
                 known.extend(self.load_shared_traps(other).await?);
             }
         }
-        known.extend_from_slice(self.0.traps.catalog());
+        known.extend_from_slice(self.memory.library.catalog());
         Ok(known)
     }
 
     async fn load_shared_traps(&self, ledger: LedgerId) -> Result<Vec<KnownTrap>, ApiError> {
         let seq = self.store.head(&ledger).await.map_err(failed)?.seq;
-        if let Some(traps) = self.0.traps.find_shared(&ledger, seq) {
+        if let Some(traps) = self.memory.library.find_shared(&ledger, seq) {
             return Ok(traps);
         }
-        let (state, slug) = (self.state(&ledger).await?, self.find_slug(&ledger).await?);
+        let (state, slug) =
+            (self.incidents.state(&ledger).await?, self.incidents.find_slug(&ledger).await?);
         let traps = list_shared(&ledger, &slug, &state);
-        self.0.traps.shared().insert(ledger, SharedTraps { seq, traps: traps.clone() });
+        self.memory.library.shared().insert(ledger, SharedTraps { seq, traps: traps.clone() });
         Ok(traps)
     }
 }
@@ -129,4 +128,10 @@ fn restore(saved: &SavedTrap, id: String, origin: TrapOrigin) -> KnownTrap {
     trap.warning.clone_from(&saved.warning);
     trap.explanation.clone_from(&saved.explanation);
     KnownTrap { trap: Arc::new(trap), origin }
+}
+
+impl Derived for Library {
+    fn forget(&self, ledger: &LedgerId) {
+        self.shared().remove(ledger);
+    }
 }

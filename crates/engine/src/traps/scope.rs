@@ -1,15 +1,15 @@
 //! Adds to stored warnings the series that they apply to. Their names are read from the result
 //! each time, so that a redaction leaves no copy of them.
 
+use super::Traps;
 use super::known::KnownTrap;
-use crate::Engine;
 use crate::parsing::{parse_evidence, parse_response};
 use api::traps::TrapWarning;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use traps::Tree;
 
-impl Engine {
+impl Traps {
     pub(super) async fn name_affected_series(
         &self,
         (ledger, state): (&LedgerId, &State),

@@ -1,15 +1,15 @@
 //! Finds the warnings for a query that is being edited, has just been answered, or is stored.
 
+use super::Traps;
 use super::known::KnownTrap;
+use crate::failed;
 use crate::parsing::parse_blob;
 use crate::tasks::spawn_blocking;
-use crate::{Engine, failed};
-use api::caller::Session;
 use api::error::ApiError;
-use api::traps::{DraftQuery, TrapOrigin, TrapWarning};
+use api::traps::{TrapOrigin, TrapWarning};
 use evidence::query::Query;
 use evidence::reading::Data;
-use ledger::id::{EvidenceId, LedgerId, Slug};
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::command::SystemCommand;
 use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::State;
@@ -60,25 +60,7 @@ impl Candidates {
     }
 }
 
-impl Engine {
-    /// Contacts no source. A query that does not parse has no warnings.
-    pub(crate) async fn check_draft(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        draft: DraftQuery,
-    ) -> Result<Vec<TrapWarning>, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let traps = self.load_active_traps(&ledger, &state).await?;
-        let check = move || {
-            let tree = Tree::parse(draft.language.parse().ok()?, &draft.text, draft.step_secs)?;
-            let raised =
-                traps.iter().filter(|known| known.trap.is_raised(&tree, QueryResult::Unknown));
-            Some(raised.map(|known| describe(&known.trap, Some(&tree))).collect::<Vec<_>>())
-        };
-        Ok(spawn_blocking(check).await.map_err(failed)?.unwrap_or_default())
-    }
-
+impl Traps {
     /// Returns the stored warnings. Corrections are derived from the query, so that a redaction
     /// leaves no rewritten copy of it.
     pub async fn list_trap_warnings(
@@ -112,9 +94,12 @@ impl Engine {
         let SystemCommand::RecordAnswer { evidence, summary, raw, status, .. } = command else {
             return Ok(Vec::new());
         };
-        let last_seq = self.0.cache.find(ledger).map(|incident| incident.tail().last_seq());
+        let last_seq = self.cache.find(ledger).map(|incident| incident.tail().last_seq());
         let candidates = match prepared.filter(|prepared| Some(prepared.seq) == last_seq) {
-            None => self.find_trap_candidates(ledger, self.state(ledger).await?, *evidence).await?,
+            None => {
+                self.find_trap_candidates(ledger, self.incidents.state(ledger).await?, *evidence)
+                    .await?
+            }
             current => current,
         };
         let Some(candidates) = candidates else { return Ok(Vec::new()) };
@@ -140,7 +125,7 @@ impl Engine {
         ledger: &LedgerId,
         evidence: EvidenceId,
     ) -> Option<Candidates> {
-        let incident = self.0.cache.find(ledger)?;
+        let incident = self.cache.find(ledger)?;
         let state = incident.lock().await.state.clone();
         self.find_trap_candidates(ledger, state, evidence).await.ok()?
     }
@@ -161,7 +146,7 @@ impl Engine {
         Ok(sources::offload_if_large(size_bytes, find).await.map_err(failed).unwrap_or_default())
     }
 
-    async fn load_active_traps(
+    pub(crate) async fn load_active_traps(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -172,7 +157,7 @@ impl Engine {
     }
 }
 
-fn describe(trap: &Trap, tree: Option<&Tree>) -> TrapWarning {
+pub(crate) fn describe_warning(trap: &Trap, tree: Option<&Tree>) -> TrapWarning {
     TrapWarning {
         trap: trap.id.clone(),
         warning: trap.warning.clone(),
@@ -184,7 +169,7 @@ fn describe(trap: &Trap, tree: Option<&Tree>) -> TrapWarning {
 /// Keeps the recorded wording, even if the trap has changed since.
 fn explain(raised: RaisedTrap, traps: &[KnownTrap], tree: Option<&Tree>) -> TrapWarning {
     let current = match traps.iter().find(|known| known.trap.id == raised.trap) {
-        Some(known) => describe(&known.trap, tree),
+        Some(known) => describe_warning(&known.trap, tree),
         None => TrapWarning { trap: raised.trap, warning: WITHDRAWN.into(), ..Default::default() },
     };
     if raised.warning.is_empty() {

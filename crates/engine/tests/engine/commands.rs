@@ -3,7 +3,6 @@
 use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
 use api::records::{LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm};
-use api::services::{Queries, Redactions, TimelineImports, Uploads};
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
 use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, raw_of};
@@ -75,6 +74,7 @@ impl Fixture {
             private: false,
         };
         let slug = engine
+            .writer
             .open_incident(
                 &Caller::without_token(actor.clone()),
                 &"open-incident".into(),
@@ -82,7 +82,7 @@ impl Fixture {
             )
             .await
             .unwrap();
-        let ledger = engine.ledger_at(&slug).await.unwrap();
+        let ledger = engine.incidents.ledger_at(&slug).await.unwrap();
         let name = Name { name: "Ada".into(), by_link: false, agent: false };
         let ada =
             Session { me: Some(Me { actor, name }), only: None, zone: None, limits: Limits::None };
@@ -101,9 +101,10 @@ impl Fixture {
             .add_without_password(&actor.id, person, self.engine.clock.now())
             .await
             .unwrap();
-        let state = self.engine.state(&self.ledger).await.unwrap();
+        let state = self.engine.incidents.state(&self.ledger).await.unwrap();
         let role = may(&state, &actor, Act::ReadIncident).unwrap().role();
         self.engine
+            .writer
             .execute(
                 &Caller::without_token(actor.clone()),
                 &self.ledger,
@@ -133,6 +134,7 @@ impl Fixture {
         };
         match self
             .engine
+            .queries
             .run_query(&self.ada, &self.slug, "run-a-query".into(), form)
             .await
             .unwrap()
@@ -144,10 +146,10 @@ impl Fixture {
 
     /// Waits until a run's outcome is recorded.
     async fn wait_for_outcome(&self, engine: &Engine, evidence: EvidenceId) -> Progress {
-        let mut events = engine.load_incident(&self.ledger).await.unwrap().tail().watch();
+        let mut events = engine.incidents.load_incident(&self.ledger).await.unwrap().tail().watch();
         let ended = async {
             loop {
-                let state = engine.state(&self.ledger).await.unwrap();
+                let state = engine.incidents.state(&self.ledger).await.unwrap();
                 match &state.evidence.get(&evidence).unwrap().what {
                     EvidenceKind::Run(run) if run.progress != Progress::Pending => {
                         return run.progress.clone();
@@ -176,6 +178,7 @@ impl Fixture {
         let shown = async {
             while !self
                 .engine
+                .catalog
                 .list_sources(Some((&self.ledger, &self.slug)))
                 .iter()
                 .flat_map(|source| &source.queue)
@@ -198,7 +201,7 @@ impl Fixture {
             raw: None,
             question: None,
         });
-        let adding = self.engine.add_attachment(
+        let adding = self.engine.files.add_attachment(
             &self.ada,
             &self.slug,
             command.into(),
@@ -214,7 +217,7 @@ impl Fixture {
     /// Replaces a body with a FIFO, which blocks its reader. Returns the path and the original
     /// content.
     async fn make_pipe(&self, evidence: EvidenceId) -> (PathBuf, Vec<u8>) {
-        let state = self.engine.state(&self.ledger).await.unwrap();
+        let state = self.engine.incidents.state(&self.ledger).await.unwrap();
         let body = &raw_of(state.evidence.get(&evidence).unwrap()).unwrap().body;
         let file = self.data.blobs().join(&self.ledger.0).join(format!("{body}.zst"));
         let bytes = fs::read(&file).unwrap();
@@ -224,7 +227,7 @@ impl Fixture {
     }
 
     async fn list_losses(&self, form: &RedactForm) -> String {
-        let preview = self.engine.preview_redaction(&self.ada, &self.slug, form.clone());
+        let preview = self.engine.redactor.preview_redaction(&self.ada, &self.slug, form.clone());
         preview.await.unwrap().summarize()
     }
 
@@ -243,7 +246,7 @@ impl Fixture {
             channel: String::new(),
             stream,
         };
-        self.engine.import_into_timeline(&self.ada, &self.slug, command.into(), form).await
+        self.engine.files.import_into_timeline(&self.ada, &self.slug, command.into(), form).await
     }
 }
 
@@ -288,6 +291,7 @@ async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     });
     let error = fixture
         .engine
+        .writer
         .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &to_agent)
         .await
         .unwrap_err();
@@ -298,6 +302,7 @@ async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     });
     fixture
         .engine
+        .writer
         .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &to_person)
         .await
         .unwrap();
@@ -323,15 +328,16 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
     let fixture = Fixture::new().await;
     let evidence = fixture.paste("first-paste", LEADERS).await;
     let (engine, slug, stream) = (&fixture.engine, &fixture.slug, StreamKey::from("metrics"));
-    assert!(engine.download_raw(&fixture.ada, slug, evidence).await.is_ok());
+    assert!(engine.reports.download_raw(&fixture.ada, slug, evidence).await.is_ok());
     let anonymous = Session { me: None, only: None, zone: None, limits: Limits::None };
     let outsider = Session { only: Some("another-incident".into()), ..fixture.ada.clone() };
     for (session, expected) in [(anonymous, ApiError::SignIn), (outsider, ApiError::Missing)] {
         let errors = [
-            engine.download_raw(&session, slug, evidence).await.err(),
-            engine.download_bundle(&session, slug).await.err(),
-            engine.read_log(&session, slug, 0, 0, 10).await.err(),
+            engine.reports.download_raw(&session, slug, evidence).await.err(),
+            engine.reports.download_bundle(&session, slug).await.err(),
+            engine.reports.read_log(&session, slug, 0, 0, 10).await.err(),
             engine
+                .queries
                 .list_completions(&session, slug, &stream, CompletionRequest::MetricNames)
                 .await
                 .err(),
@@ -348,8 +354,10 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
             import_as: None,
             zone: String::new(),
         };
-        let result =
-            engine.upload(&session, None, slug, upload, futures::stream::empty().boxed()).await;
+        let result = engine
+            .files
+            .upload(&session, None, slug, upload, futures::stream::empty().boxed())
+            .await;
         assert!(
             matches!(&result, Err(UploadError::Api(error)) if *error == expected),
             "{result:?}"
@@ -363,7 +371,7 @@ async fn a_subscription_delivers_nothing_after_sign_out() {
     let grace = fixture.add_member("grace", ActorKind::Person).await;
     let cookie = fixture.engine.auth.session_for(&grace, fixture.engine.clock.now()).await.unwrap();
     let subscription =
-        fixture.engine.subscribe(Some(cookie.as_str()), &fixture.slug).await.unwrap();
+        fixture.engine.reader.subscribe(Some(cookie.as_str()), &fixture.slug).await.unwrap();
     let last = subscription.read_after(0).await.unwrap().last().unwrap().0;
     fixture.engine.auth.end_session(&cookie).await.unwrap();
     fixture.paste("first-paste", LEADERS).await;
@@ -402,7 +410,7 @@ async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
     let form = RedactForm { text: "hunter2".into(), evidence: None, why: "A password.".into() };
     let listed = fixture.list_losses(&form).await;
     let (file, bytes) = fixture.make_pipe(first).await;
-    let redacting = fixture.engine.apply_redaction(
+    let redacting = fixture.engine.redactor.apply_redaction(
         &fixture.ada,
         &fixture.slug,
         "redact-it".into(),
@@ -450,11 +458,16 @@ async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
     let evidence = fixture.paste("first-paste", "served in 87 ms\n").await;
     let note =
         Command::Note(NoteCommand::WriteImpact { text: format!("It took 4,321 ms ({evidence}).") });
-    engine.execute(&fixture.ada.caller().unwrap(), ledger, &ids::command(), &note).await.unwrap();
-    let state = engine.state(ledger).await.unwrap();
-    let late = engine.find_number_points(ledger, &state, Duration::ZERO).await.unwrap();
+    engine
+        .writer
+        .execute(&fixture.ada.caller().unwrap(), ledger, &ids::command(), &note)
+        .await
+        .unwrap();
+    let state = engine.incidents.state(ledger).await.unwrap();
+    let late =
+        engine.calculations.find_number_points(ledger, &state, Duration::ZERO).await.unwrap();
     assert_eq!((late.unmatched.len(), late.unsearched.len()), (0, 1));
-    let again = engine.find_number_points(ledger, &state, TIMEOUT).await.unwrap();
+    let again = engine.calculations.find_number_points(ledger, &state, TIMEOUT).await.unwrap();
     assert_eq!(again.unsearched, []);
     assert_eq!(again.unmatched.first().unwrap().numbers, ["4,321 ms"]);
 }
@@ -463,10 +476,11 @@ async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
 async fn a_leadership_chart_of_a_future_state_is_missing() {
     let fixture = Fixture::new().await;
     fixture.paste("first-paste", LEADERS).await;
-    let state = fixture.engine.state(&fixture.ledger).await.unwrap();
+    let state = fixture.engine.incidents.state(&fixture.ledger).await.unwrap();
     let view = async |seq| {
         fixture
             .engine
+            .charts
             .leadership_view(&fixture.ledger, &state, Some(seq), LeadershipParams::default())
             .await
     };
@@ -478,10 +492,11 @@ async fn a_leadership_chart_of_a_future_state_is_missing() {
 async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let fixture = Fixture::new().await;
     let evidence = fixture.paste("first-paste", LEADERS).await;
-    let state = fixture.engine.state(&fixture.ledger).await.unwrap();
+    let state = fixture.engine.incidents.state(&fixture.ledger).await.unwrap();
     let view = async || {
         fixture
             .engine
+            .charts
             .leadership_view(&fixture.ledger, &state, None, LeadershipParams::default())
             .await
     };
@@ -495,6 +510,7 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let listed = fixture.list_losses(&form).await;
     let redacted = fixture
         .engine
+        .redactor
         .apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form, listed)
         .await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
@@ -542,7 +558,8 @@ async fn a_sweep_keeps_the_content_of_a_published_version() {
         Command::Report(ReportCommand::Publish { profile: Profile::Internal, why: String::new() });
     fixture
         .engine
-        .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &publish)
+        .reports
+        .publish_version(&fixture.ada, &fixture.slug, ids::command(), publish.into())
         .await
         .unwrap();
 
@@ -565,6 +582,7 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
         }));
         fixture
             .engine
+            .writer
             .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &pin)
             .await
             .unwrap();
@@ -573,8 +591,10 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
         let _loops = engine.start_loops(&AutomationConfig::default());
         let find_reason = |state: &State| state.watch.as_ref()?.readings.last()?.reason.clone();
         let has_failed = |state: &State| find_reason(state).is_some();
-        let state =
-            engine.wait_until(&fixture.ledger, &has_failed, tokio::time::sleep(TIMEOUT)).await;
+        let state = engine
+            .incidents
+            .wait_until(&fixture.ledger, &has_failed, tokio::time::sleep(TIMEOUT))
+            .await;
         let reason = format!("{:?}", find_reason(&state.unwrap()));
         assert!(reason.contains(cause), "{reason}");
     }

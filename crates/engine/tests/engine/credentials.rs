@@ -1,12 +1,10 @@
 //! An agent credential follows its owner's access. The ledger's tests have the rules of its seat.
 
 use crate::support::START;
-use api::administration::Administration;
 use api::caller::Session;
-use api::credentials::{Credentials, IssuedCredential, NewCredential};
+use api::credentials::{IssuedCredential, NewCredential};
 use api::error::ApiError;
 use api::records::{AccountChange, AgentRole, NewToken, RunForm, RunStarted, TokenScope};
-use api::services::{Commands, Listing, Queries, Search};
 use engine::access::auth::{Auth, NewPerson, ProviderUser};
 use engine::requests::ids;
 use engine::{
@@ -61,10 +59,10 @@ fn describe_incident(title: &str) -> NewIncident {
 async fn add_account(engine: &Engine, name: &str, admin: bool) -> Session {
     let new = NewPerson { name, admin, agent: false };
     engine.auth.add_without_password(&name.into(), new, START).await.unwrap();
-    engine.impersonate(name).await.unwrap()
+    engine.access.impersonate(name).await.unwrap()
 }
 
-async fn query(seat: &Seat, stream: &str) -> Result<RunStarted, ApiError> {
+async fn query(engine: &Engine, seat: &Seat, stream: &str) -> Result<RunStarted, ApiError> {
     let form = RunForm {
         stream: stream.into(),
         language: "promql".into(),
@@ -81,16 +79,16 @@ async fn query(seat: &Seat, stream: &str) -> Result<RunStarted, ApiError> {
         expects: None,
     };
     let slug = seat.session.only.as_ref().unwrap();
-    seat.engine.run_query(&seat.session, slug, ids::command(), form).await
+    engine.queries.run_query(&fixture.engine, &seat.session, slug, ids::command(), form).await
 }
 
 /// Whether it finds the incident titled "Payroll outage" by its slug, in the list and by search.
-async fn find_payroll(agent: &CredentialHolder, slug: &Slug) -> [bool; 3] {
-    let CredentialHolder { engine, session, .. } = agent;
+async fn find_payroll(engine: &Engine, agent: &CredentialHolder, slug: &Slug) -> [bool; 3] {
+    let session = &agent.session;
     [
         agent.seat(slug).await.is_ok(),
-        !engine.summarize_incidents(session).await.unwrap().is_empty(),
-        !engine.search_incidents(session, "payroll").await.unwrap().hits.is_empty(),
+        !engine.reader.summarize_incidents(session).await.unwrap().is_empty(),
+        !engine.reader.search_incidents(session, "payroll").await.unwrap().hits.is_empty(),
     ]
 }
 
@@ -134,23 +132,23 @@ impl Fixture {
             names: vec!["Cleo".into()],
             groups: vec![group.into()],
         };
-        let cookie = self.engine.sign_in_with_provider(&user, None).await.unwrap();
-        self.engine.authenticate(Some(&cookie)).await.unwrap()
+        let cookie = self.engine.accounts.sign_in_with_provider(&user, None).await.unwrap();
+        self.engine.access.authenticate(Some(&cookie)).await.unwrap()
     }
 
     async fn open(&self, session: &Session, title: &str) -> Slug {
         let command = Command::Incident(IncidentCommand::Open(describe_incident(title)));
-        self.engine.create_incident(session, ids::command(), command).await.unwrap()
+        self.engine.writer.create_incident(session, ids::command(), command).await.unwrap()
     }
 
     /// The credential allows two queries a day.
     async fn issue(&self, owner: &Session) -> IssuedCredential {
         let new = NewCredential { daily_queries: 2, ..NewCredential::default() };
-        self.engine.create_credential(owner, new).await.unwrap()
+        self.engine.members.create_credential(owner, new).await.unwrap()
     }
 
     async fn authenticate(&self, secret: &str) -> Option<CredentialHolder> {
-        match self.engine.authenticate_bearer(secret).await {
+        match self.engine.members.authenticate_bearer(secret).await {
             Ok(Bearer::Credential(caller)) => Some(caller),
             Err(ApiError::SignIn) => None,
             _ => panic!("neither a credential nor a refusal"),
@@ -162,24 +160,32 @@ impl Fixture {
     }
 
     async fn set_role(&self, slug: &Slug, member: ActorId, role: Option<Role>) {
-        self.engine.set_member(&self.ada, slug, ids::command(), member, role).await.unwrap();
+        self.engine
+            .members
+            .set_member(&self.ada, slug, ids::command(), member, role)
+            .await
+            .unwrap();
     }
 
     async fn state(&self, slug: &Slug) -> Arc<State> {
-        self.engine.authorize_incident(&command_line_session(), slug).await.unwrap().1
+        self.engine.access.authorize_incident(&command_line_session(), slug).await.unwrap().1
     }
 
     /// Returns the secret of an upload URL.
     async fn create_upload(&self, seat: &Seat, slug: &Slug) -> String {
         let stream = "metrics".into();
-        let (url, _) =
-            seat.engine.create_upload_url(&seat.session, slug, &stream, "a.txt").await.unwrap();
+        let (url, _) = self
+            .engine
+            .files
+            .create_upload_url(&seat.session, slug, &stream, "a.txt")
+            .await
+            .unwrap();
         url.rsplit_once("token=").unwrap().1.to_owned()
     }
 
     async fn accepts_upload(&self, slug: &Slug, secret: &str) -> bool {
-        let anonymous = self.engine.authenticate(None).await.unwrap();
-        self.engine.authenticate_upload(&anonymous, slug, Some(secret)).await.is_ok()
+        let anonymous = self.engine.access.authenticate(None).await.unwrap();
+        self.engine.access.authenticate_upload(&anonymous, slug, Some(secret)).await.is_ok()
     }
 }
 
@@ -191,19 +197,25 @@ async fn it_writes_nothing_until_it_joins_and_then_works_as_its_owners_agent() {
     let before = fixture.state(&slug).await.seq;
     let reader = agent.seat(&slug).await.unwrap();
     assert_eq!((&reader.role, &reader.role_after_joining), (&SeatRole::Reader, &SeatRole::Alone));
-    assert!(query(&reader, "metrics").await.is_err());
+    assert!(query(&fixture.engine, &reader, "metrics").await.is_err());
     let join = Command::Team(TeamCommand::Join { role: Role::Reader });
     assert!(
-        reader.engine.execute_command(&reader.session, &slug, ids::command(), join).await.is_err()
+        fixture
+            .engine
+            .writer
+            .execute_command(&reader.session, &slug, ids::command(), join)
+            .await
+            .is_err()
     );
     assert_eq!(fixture.state(&slug).await.seq, before);
 
     let seat = agent.join(&slug, Some("edge")).await.unwrap();
     assert_eq!(seat.queryable, ["metrics".into(), "edge".into()]);
     for stream in ["metrics", "edge"] {
-        query(&seat, stream).await.unwrap();
+        query(&fixture.engine, &seat, stream).await.unwrap();
     }
-    let (_, state, names) = fixture.engine.authorize_read(&fixture.ada, &slug).await.unwrap();
+    let (_, state, names) =
+        fixture.engine.access.authorize_read(&fixture.ada, &slug).await.unwrap();
     assert!(state.incident.as_ref().unwrap().solo);
     let author = &state.evidence.values().next().unwrap().recorded.by;
     assert_eq!(names.0[author].name, "Ben's agent");
@@ -217,19 +229,20 @@ async fn it_sees_a_private_incident_only_while_its_owner_does() {
         private: true,
         ..describe_incident("Payroll outage")
     }));
-    let slug = fixture.engine.create_incident(&fixture.ada, ids::command(), open).await.unwrap();
+    let slug =
+        fixture.engine.writer.create_incident(&fixture.ada, ids::command(), open).await.unwrap();
     let agent = fixture.connect(&fixture.ben).await;
-    assert_eq!(find_payroll(&agent, &slug).await, [false; 3]);
+    assert_eq!(find_payroll(&fixture.engine, &agent, &slug).await, [false; 3]);
     assert_eq!(agent.join(&slug, None).await.err(), Some(ApiError::Missing));
 
     fixture.set_role(&slug, id_of(&fixture.ben), Some(Role::Investigator)).await;
-    assert_eq!(find_payroll(&agent, &slug).await, [true; 3]);
+    assert_eq!(find_payroll(&fixture.engine, &agent, &slug).await, [true; 3]);
     let seat = agent.join(&slug, Some("metrics")).await.unwrap();
     let upload = fixture.create_upload(&seat, &slug).await;
 
     fixture.set_role(&slug, id_of(&fixture.ben), None).await;
-    assert_eq!(find_payroll(&agent, &slug).await, [false; 3]);
-    assert_eq!(query(&seat, "metrics").await.err(), Some(ApiError::Missing));
+    assert_eq!(find_payroll(&fixture.engine, &agent, &slug).await, [false; 3]);
+    assert_eq!(query(&fixture.engine, &seat, "metrics").await.err(), Some(ApiError::Missing));
     assert!(!fixture.accepts_upload(&slug, &upload).await);
 }
 
@@ -242,16 +255,16 @@ async fn a_removal_also_stops_its_owners_next_credential_and_token() {
     fixture.set_role(&slug, agent.credential.agent.clone(), None).await;
 
     let next = fixture.connect(&fixture.ben).await;
-    assert_eq!(find_payroll(&agent, &slug).await, [false; 3]);
-    assert_eq!(find_payroll(&next, &slug).await, [false; 3]);
+    assert_eq!(find_payroll(&fixture.engine, &agent, &slug).await, [false; 3]);
+    assert_eq!(find_payroll(&fixture.engine, &next, &slug).await, [false; 3]);
     let role = AgentRole::Investigator { stream: "metrics".into() };
     let token = NewToken::new("Robot", TokenScope::Agent { incident: slug.clone(), role });
-    assert!(fixture.engine.create_token(&fixture.ben, token).await.is_err());
+    assert!(fixture.engine.members.create_token(&fixture.ben, token).await.is_err());
 
-    let roster = fixture.engine.load_roster(&fixture.ada, &slug, None).await.unwrap();
+    let roster = fixture.engine.members.load_roster(&fixture.ada, &slug, None).await.unwrap();
     let removed = roster.candidates.into_iter().find(|one| one.name == "Ben's agent").unwrap();
     fixture.set_role(&slug, removed.id, Some(Role::Investigator)).await;
-    assert_eq!(find_payroll(&next, &slug).await, [true; 3]);
+    assert_eq!(find_payroll(&fixture.engine, &next, &slug).await, [true; 3]);
 }
 
 #[tokio::test]
@@ -262,10 +275,10 @@ async fn it_follows_its_owners_groups_and_last_sign_in() {
     let secret = fixture.issue(&cleo).await.secret;
     let agent = fixture.authenticate(&secret).await.unwrap();
     let seat = agent.join(&slug, None).await.unwrap();
-    query(&seat, "payments").await.unwrap();
+    query(&fixture.engine, &seat, "payments").await.unwrap();
 
     fixture.sign_in_cleo("staff").await;
-    assert!(query(&seat, "payments").await.is_err());
+    assert!(query(&fixture.engine, &seat, "payments").await.is_err());
     assert!(agent.join(&slug, Some("payments")).await.is_err());
     assert_eq!(agent.seat(&slug).await.unwrap().queryable, ["metrics".into()]);
 
@@ -275,6 +288,7 @@ async fn it_follows_its_owners_groups_and_last_sign_in() {
     assert!(fixture.authenticate(&secret).await.is_some());
     fixture
         .engine
+        .accounts
         .change_account(&fixture.ada, &id_of(&cleo), AccountChange::Unlink)
         .await
         .unwrap();
@@ -288,19 +302,20 @@ async fn an_administrators_agent_has_none_of_their_rights() {
         private: true,
         ..describe_incident("Payroll outage")
     }));
-    let private = fixture.engine.create_incident(&fixture.ben, ids::command(), open).await.unwrap();
+    let private =
+        fixture.engine.writer.create_incident(&fixture.ben, ids::command(), open).await.unwrap();
     let issued = fixture.issue(&fixture.ada).await;
     let agent = fixture.authenticate(&issued.secret).await.unwrap();
-    assert_eq!(find_payroll(&agent, &private).await, [false; 3]);
+    assert_eq!(find_payroll(&fixture.engine, &agent, &private).await, [false; 3]);
 
     let slug = fixture.open(&fixture.ada, "Consumers lag").await;
-    let Seat { engine, session, .. } = agent.join(&slug, None).await.unwrap();
+    let (engine, session) = (&fixture.engine, agent.join(&slug, None).await.unwrap().session);
     let scope = TokenScope::Agent { incident: slug, role: AgentRole::Reader };
-    assert!(engine.list_accounts(&session).await.is_err());
-    assert!(engine.create_token(&session, NewToken::new("Robot", scope)).await.is_err());
-    assert!(engine.create_credential(&session, NewCredential::default()).await.is_err());
+    assert!(engine.accounts.list_accounts(&session).await.is_err());
+    assert!(engine.members.create_token(&session, NewToken::new("Robot", scope)).await.is_err());
+    assert!(engine.members.create_credential(&session, NewCredential::default()).await.is_err());
     assert_eq!(
-        fixture.engine.authenticate_token(&issued.secret).await.err(),
+        fixture.engine.members.authenticate_token(&issued.secret).await.err(),
         Some(ApiError::SignIn)
     );
 }
@@ -312,12 +327,12 @@ async fn its_budget_covers_all_incidents_and_is_renewed_each_day() {
     let mut seats = Vec::new();
     for title in ["Consumers lag", "Refunds fail"] {
         let seat = agent.join(&fixture.open(&fixture.ben, title).await, None).await.unwrap();
-        query(&seat, "metrics").await.unwrap();
+        query(&fixture.engine, &seat, "metrics").await.unwrap();
         seats.push(seat);
     }
-    assert!(is_budget_exhausted(&query(&seats[0], "metrics").await.unwrap_err()));
+    assert!(is_budget_exhausted(&query(&fixture.engine, &seats[0], "metrics").await.unwrap_err()));
     fixture.engine.clock.set(START.plus_secs(DAY));
-    query(&seats[0], "metrics").await.unwrap();
+    query(&fixture.engine, &seats[0], "metrics").await.unwrap();
 }
 
 #[tokio::test]
@@ -331,16 +346,20 @@ async fn revoking_frees_its_streams_ends_its_uploads_and_keeps_its_name() {
     assert!(fixture.accepts_upload(&slug, &upload).await);
 
     let stranger = add_account(&fixture.engine, "Dan", false).await;
-    assert_eq!(fixture.engine.list_credentials(&stranger).await.unwrap(), []);
-    assert_eq!(fixture.engine.revoke_credential(&stranger, &info.id).await, Err(ApiError::Missing));
-    fixture.engine.revoke_credential(&fixture.ben, &info.id).await.unwrap();
+    assert_eq!(fixture.engine.members.list_credentials(&stranger).await.unwrap(), []);
+    assert_eq!(
+        fixture.engine.members.revoke_credential(&stranger, &info.id).await,
+        Err(ApiError::Missing)
+    );
+    fixture.engine.members.revoke_credential(&fixture.ben, &info.id).await.unwrap();
 
     assert!(fixture.authenticate(&secret).await.is_none());
     assert!(!fixture.accepts_upload(&slug, &upload).await);
-    let (_, state, names) = fixture.engine.authorize_read(&fixture.ada, &slug).await.unwrap();
+    let (_, state, names) =
+        fixture.engine.access.authorize_read(&fixture.ada, &slug).await.unwrap();
     assert!(state.streams.iter().all(|stream| stream.owner.is_none()));
     assert_eq!(names.0[&info.agent].name, "Ben's agent");
-    let members = fixture.engine.list_member_agents(&fixture.ada, &slug).await.unwrap();
+    let members = fixture.engine.members.list_member_agents(&fixture.ada, &slug).await.unwrap();
     assert_eq!((members[0].owner_name.as_str(), &members[0].role), ("Ben", &None));
 }
 
@@ -349,16 +368,16 @@ async fn it_outlasts_a_new_password_but_not_its_lifetime_or_a_disabled_owner() {
     let fixture = Fixture::new().await;
     let (engine, ben) = (&fixture.engine, id_of(&fixture.ben));
     let secret = fixture.issue(&fixture.ben).await.secret;
-    engine.reset_password(&fixture.ada, &ben, "another long password").await.unwrap();
+    engine.accounts.reset_password(&fixture.ada, &ben, "another long password").await.unwrap();
     for (secs, is_valid) in [(90 * DAY, false), (90 * DAY - 1, true)] {
         engine.clock.set(START.plus_secs(secs));
         assert_eq!(fixture.authenticate(&secret).await.is_some(), is_valid, "after {secs} s");
     }
     for change in [AccountChange::Disable, AccountChange::Enable] {
-        engine.change_account(&fixture.ada, &ben, change).await.unwrap();
+        engine.accounts.change_account(&fixture.ada, &ben, change).await.unwrap();
         assert!(fixture.authenticate(&secret).await.is_none());
     }
     let too_long =
         NewCredential { hours: NewCredential::MAX_HOURS + 1, ..NewCredential::default() };
-    assert!(engine.create_credential(&fixture.ada, too_long).await.is_err());
+    assert!(engine.members.create_credential(&fixture.ada, too_long).await.is_err());
 }

@@ -79,10 +79,11 @@ impl Incident {
             private: false,
         }));
         let slug = engine
+            .writer
             .open_incident(&Caller::without_token(ada.clone()), &ids::command(), &command)
             .await
             .unwrap();
-        let ledger = engine.ledger_at(&slug).await.unwrap();
+        let ledger = engine.incidents.ledger_at(&slug).await.unwrap();
         Self { engine, ledger, ada, _folder: root }
     }
 
@@ -92,6 +93,7 @@ impl Incident {
 
     async fn execute(&self, command: Command) -> Vec<AnyId> {
         self.engine
+            .writer
             .execute(&self.caller(), &self.ledger, &ids::command(), &command)
             .await
             .unwrap()
@@ -133,20 +135,31 @@ impl Incident {
             control_of: None,
             expects: None,
         };
-        let state = self.engine.state(&self.ledger).await.unwrap();
+        let state = self.engine.incidents.state(&self.ledger).await.unwrap();
         self.engine
+            .queries
             .run(&self.caller(), (&self.ledger, &state), &ids::command(), form)
             .await
             .unwrap();
-        self.engine.wait_for_runs(Duration::from_secs(30)).await;
-        *self.engine.state(&self.ledger).await.unwrap().evidence.last_key_value().unwrap().0
+        self.engine.queries.wait_for_runs(Duration::from_secs(30)).await;
+        *self
+            .engine
+            .incidents
+            .state(&self.ledger)
+            .await
+            .unwrap()
+            .evidence
+            .last_key_value()
+            .unwrap()
+            .0
     }
 
     /// Returns the message shown to the user.
     async fn refresh_feed(&self, first: EvidenceId) -> Result<String, ApiError> {
-        let state = self.engine.state(&self.ledger).await.unwrap();
+        let state = self.engine.incidents.state(&self.ledger).await.unwrap();
         let outcome = self
             .engine
+            .queries
             .feed_timeline(&self.caller(), (&self.ledger, &state), &ids::command(), first)
             .await?;
         Ok(outcome.hint.unwrap())
@@ -182,6 +195,7 @@ impl Incident {
             stream: "logs".into(),
         };
         self.engine
+            .files
             .import_entries(
                 &Caller::without_token(actor.clone()),
                 &self.ledger,
@@ -197,7 +211,7 @@ impl Incident {
     /// Each entry's text, start and end in minutes after 12:00, and whether it is ongoing.
     async fn list_entries(&self) -> Vec<(String, i64, Option<i64>, bool)> {
         let mins = |at: Micros| (at.secs() - START.secs()) / 60 + 60;
-        let state = self.engine.state(&self.ledger).await.unwrap();
+        let state = self.engine.incidents.state(&self.ledger).await.unwrap();
         let output = state.moments.values().map(|entry| {
             let occurred = entry.occurred;
             (entry.text.clone(), mins(occurred.at), occurred.until.map(mins), occurred.open)

@@ -1,11 +1,9 @@
 //! The time limits and invite links of single sign-on, and the size and paging of the audit log.
 
 use crate::support::START;
-use api::administration::Administration;
 use api::audit::{AuditFilter, AuditPage};
 use api::caller::Session;
 use api::records::{NewToken, TokenScope};
-use api::services::{Authentication, Commands, JoinLinks};
 use api::sign_in::SsoFailure;
 use engine::access::auth::{Auth, NewPerson, ProviderUser};
 use engine::audit::{AuditAction, Entry};
@@ -56,8 +54,8 @@ fn user(subject: &str, group: &str) -> ProviderUser {
 }
 
 async fn sign_in(engine: &Engine, subject: &str, group: &str) -> (String, Session) {
-    let cookie = engine.sign_in_with_provider(&user(subject, group), None).await.unwrap();
-    let session = engine.authenticate(Some(&cookie)).await.unwrap();
+    let cookie = engine.accounts.sign_in_with_provider(&user(subject, group), None).await.unwrap();
+    let session = engine.access.authenticate(Some(&cookie)).await.unwrap();
     (cookie, session)
 }
 
@@ -84,14 +82,14 @@ async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) 
         solo: false,
         private: true,
     }));
-    let slug = engine.create_incident(&coordinator, ids::command(), open).await.unwrap();
-    let link = engine.create_join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();
+    let slug = engine.writer.create_incident(&coordinator, ids::command(), open).await.unwrap();
+    let link = engine.members.create_join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();
     (coordinator, slug, link.address.trim_start_matches("/join/").to_owned())
 }
 
 async fn read_log(engine: &Engine, before: String) -> AuditPage {
     let filter = AuditFilter { before, ..AuditFilter::default() };
-    engine.load_audit_log(&command_line_session(), &filter).await.unwrap()
+    engine.accounts.load_audit_log(&command_line_session(), &filter).await.unwrap()
 }
 
 #[tokio::test]
@@ -100,7 +98,7 @@ async fn sessions_and_tokens_outlive_the_last_sign_in_by_a_limited_time() {
     let engine = start_engine(&folder, true).await;
     let (cookie, session) = sign_in(&engine, "1", "staff").await;
     let new = NewToken::new("Script", TokenScope::Personal);
-    let token = engine.create_token(&session, new).await.unwrap().secret;
+    let token = engine.members.create_token(&session, new).await.unwrap().secret;
     for (secs, expected) in [
         (2 * HOUR - 1, (true, true)),
         (2 * HOUR, (false, true)),
@@ -108,12 +106,12 @@ async fn sessions_and_tokens_outlive_the_last_sign_in_by_a_limited_time() {
         (3 * DAY, (false, false)),
     ] {
         engine.clock.set(START.plus_secs(secs));
-        let has_session = engine.authenticate(Some(&cookie)).await.unwrap().me.is_some();
-        let has_token = engine.authenticate_token(&token).await.is_ok();
+        let has_session = engine.access.authenticate(Some(&cookie)).await.unwrap().me.is_some();
+        let has_token = engine.members.authenticate_token(&token).await.is_ok();
         assert_eq!((has_session, has_token), expected, "after {secs} s");
     }
     sign_in(&engine, "1", "staff").await;
-    assert!(engine.authenticate_token(&token).await.is_ok());
+    assert!(engine.members.authenticate_token(&token).await.is_ok());
 }
 
 #[tokio::test]
@@ -121,13 +119,13 @@ async fn an_alert_token_pauses_only_while_its_owner_is_not_admitted() {
     let folder = tempdir().unwrap();
     let engine = start_engine(&folder, true).await;
     let (_, session) = sign_in(&engine, "1", "staff").await;
-    let token = engine.create_alert_token(&session, "production", true).await.unwrap();
+    let token = engine.members.create_alert_token(&session, "production", true).await.unwrap();
     engine.clock.set(START.plus_secs(4 * DAY));
-    assert!(engine.authenticate_alert_token(&token.secret).await.is_ok());
-    assert!(engine.sign_in_with_provider(&user("1", "alumni"), None).await.is_err());
-    assert!(engine.authenticate_alert_token(&token.secret).await.is_err());
+    assert!(engine.members.authenticate_alert_token(&token.secret).await.is_ok());
+    assert!(engine.accounts.sign_in_with_provider(&user("1", "alumni"), None).await.is_err());
+    assert!(engine.members.authenticate_alert_token(&token.secret).await.is_err());
     sign_in(&engine, "1", "staff").await;
-    assert!(engine.authenticate_alert_token(&token.secret).await.is_ok());
+    assert!(engine.members.authenticate_alert_token(&token.secret).await.is_ok());
 }
 
 #[tokio::test]
@@ -135,7 +133,7 @@ async fn concurrent_sign_ins_create_one_account_per_subject() {
     let folder = tempdir().unwrap();
     let engine = start_engine(&folder, true).await;
     join_all(["1", "1", "2", "1"].map(|subject| sign_in(&engine, subject, "staff"))).await;
-    let accounts = engine.list_accounts(&command_line_session()).await.unwrap();
+    let accounts = engine.accounts.list_accounts(&command_line_session()).await.unwrap();
     let names: Vec<String> = accounts.into_iter().map(|account| account.name).collect();
     assert_eq!(names, ["Ada", "Ada (2)"]);
 }
@@ -145,10 +143,10 @@ async fn leaving_the_admin_group_demotes_earlier_sessions_too() {
     let folder = tempdir().unwrap();
     let engine = start_engine(&folder, true).await;
     let (cookie, session) = sign_in(&engine, "1", "admins").await;
-    assert!(engine.list_accounts(&session).await.is_ok());
+    assert!(engine.accounts.list_accounts(&session).await.is_ok());
     sign_in(&engine, "1", "staff").await;
-    let session = engine.authenticate(Some(&cookie)).await.unwrap();
-    assert!(engine.list_accounts(&session).await.is_err());
+    let session = engine.access.authenticate(Some(&cookie)).await.unwrap();
+    assert!(engine.accounts.list_accounts(&session).await.is_err());
 }
 
 #[tokio::test]
@@ -156,13 +154,14 @@ async fn linking_needs_a_recent_session_and_an_unused_identity() {
     let folder = tempdir().unwrap();
     let engine = start_engine(&folder, true).await;
     let (pat, cookie) = add_local_account(&engine).await;
-    let session = engine.authenticate(Some(&cookie)).await.unwrap();
-    let id = engine.load_account_access(&session, &cookie).await.unwrap().sessions.remove(0).id;
+    let session = engine.access.authenticate(Some(&cookie)).await.unwrap();
+    let id =
+        engine.accounts.load_account_access(&session, &cookie).await.unwrap().sessions.remove(0).id;
     assert_eq!(engine.auth.authorize_linking(&cookie, &id, START).await, Ok(pat.clone()));
     let late = engine.auth.authorize_linking(&cookie, &id, START.plus_secs(15 * 60)).await;
     assert_eq!(late.unwrap_err().failure, SsoFailure::STALE_SESSION);
     sign_in(&engine, "1", "staff").await;
-    let taken = engine.sign_in_with_provider(&user("1", "staff"), Some(pat)).await;
+    let taken = engine.accounts.sign_in_with_provider(&user("1", "staff"), Some(pat)).await;
     assert_eq!(taken.unwrap_err().failure, SsoFailure::ALREADY_LINKED);
 }
 
@@ -181,11 +180,11 @@ async fn without_passwords_a_link_admits_only_accounts_to_a_private_incident() {
     let engine = start_engine(&folder, false).await;
     let (_, slug, secret) = invite_to_private_incident(&engine).await;
     let (_, invited) = sign_in(&engine, "2", "staff").await;
-    let ledger = engine.ledger_at(&slug).await.unwrap();
-    assert_eq!(engine.can_read(&invited, &ledger).await, Ok(false));
-    assert_eq!(engine.join_with_account(&invited, &secret).await, Ok(slug));
-    assert_eq!(engine.can_read(&invited, &ledger).await, Ok(true));
-    assert!(engine.join_as_guest(&secret, "Guest").await.is_err());
+    let ledger = engine.incidents.ledger_at(&slug).await.unwrap();
+    assert_eq!(engine.access.can_read(&invited, &ledger).await, Ok(false));
+    assert_eq!(engine.members.join_with_account(&invited, &secret).await, Ok(slug));
+    assert_eq!(engine.access.can_read(&invited, &ledger).await, Ok(true));
+    assert!(engine.members.join_as_guest(&secret, "Guest").await.is_err());
 }
 
 #[tokio::test]
@@ -194,13 +193,16 @@ async fn a_link_hides_the_private_title_from_a_removed_member() {
     let engine = start_engine(&folder, false).await;
     let (coordinator, slug, secret) = invite_to_private_incident(&engine).await;
     let (_, invited) = sign_in(&engine, "2", "staff").await;
-    assert_eq!(engine.preview_invitation(&invited, &secret).await.unwrap().title, "Leaked keys");
-    engine.join_with_account(&invited, &secret).await.unwrap();
+    assert_eq!(
+        engine.members.preview_invitation(&invited, &secret).await.unwrap().title,
+        "Leaked keys"
+    );
+    engine.members.join_with_account(&invited, &secret).await.unwrap();
     let member = invited.me.as_ref().unwrap().actor.id.clone();
     let remove = Command::Team(TeamCommand::SetMember { member, role: None });
-    engine.execute_command(&coordinator, &slug, ids::command(), remove).await.unwrap();
-    assert!(engine.preview_invitation(&invited, &secret).await.is_err());
-    assert!(engine.join_with_account(&invited, &secret).await.is_err());
+    engine.writer.execute_command(&coordinator, &slug, ids::command(), remove).await.unwrap();
+    assert!(engine.members.preview_invitation(&invited, &secret).await.is_err());
+    assert!(engine.members.join_with_account(&invited, &secret).await.is_err());
 }
 
 #[tokio::test]
@@ -210,7 +212,7 @@ async fn failed_sign_ins_are_merged_and_expire() {
     for (day, attempts) in [(0, 3), (91, 1)] {
         engine.clock.set(START.plus_secs(day * DAY));
         for number in 0..attempts {
-            engine.sign_in(&format!("guess-{day}-{number}"), "wrong").await.unwrap_err();
+            engine.accounts.sign_in(&format!("guess-{day}-{number}"), "wrong").await.unwrap_err();
         }
         let entries = read_log(&engine, String::new()).await.entries;
         assert_eq!(entries.iter().map(|entry| entry.occurrences).collect::<Vec<_>>(), [attempts]);
@@ -224,7 +226,10 @@ async fn pages_stay_full_and_ordered_between_hidden_entries() {
     let engine = start_engine(&folder, true).await;
     for number in 0..300 {
         let entry = Entry::from_command_line(AuditAction::TokenCreated).detail(number.to_string());
-        engine.audit(if number % 5 == 0 { entry } else { entry.incident(&"hidden".into()) }).await;
+        engine
+            .audit
+            .record(if number % 5 == 0 { entry } else { entry.incident(&"hidden".into()) })
+            .await;
     }
     let first = read_log(&engine, String::new()).await;
     let second = read_log(&engine, first.older.unwrap()).await;

@@ -1,13 +1,11 @@
 //! The scope, budget and lifetime of API tokens.
 
 use crate::support::START;
-use api::administration::Administration;
 use api::caller::{Limits, Session};
 use api::error::ApiError;
 use api::records::{
     AccountChange, AgentRole, IssuedToken, NewToken, RunForm, RunStarted, TokenScope,
 };
-use api::services::{Commands, JoinLinks, Listing, Queries, Search, Uploads};
 use engine::access::auth::{Auth, NewPerson};
 use engine::requests::ids;
 use engine::{Engine, Parts, TokenHolder, is_budget_exhausted};
@@ -63,7 +61,7 @@ async fn start_engine(folder: &TempDir, source: &TcpListener) -> Engine {
 async fn add_account(engine: &Engine, name: &str, admin: bool) -> Session {
     let new = NewPerson { name, admin, agent: false };
     engine.auth.add_without_password(&name.into(), new, START).await.unwrap();
-    engine.impersonate(name).await.unwrap()
+    engine.access.impersonate(name).await.unwrap()
 }
 
 async fn open_incident(engine: &Engine, session: &Session, title: &str) -> Slug {
@@ -80,6 +78,7 @@ async fn open_incident(engine: &Engine, session: &Session, title: &str) -> Slug 
         private: false,
     };
     engine
+        .writer
         .create_incident(
             session,
             ids::command(),
@@ -123,20 +122,20 @@ impl Fixture {
         let incident = self.slug.clone();
         let scope = role.map_or(TokenScope::Personal, |role| TokenScope::Agent { incident, role });
         let new = NewToken { name: "Robot".into(), scope, hours: 1, query_budget: 3 };
-        self.engine.create_token(issuer, new).await
+        self.engine.members.create_token(issuer, new).await
     }
 
     async fn connect(&self, issuer: &Session, role: Option<AgentRole>) -> (TokenHolder, String) {
         let secret = self.issue(issuer, role).await.unwrap().secret;
-        (self.engine.authenticate_token(&secret).await.unwrap(), secret)
+        (self.engine.members.authenticate_token(&secret).await.unwrap(), secret)
     }
 
     async fn is_rejected(&self, secret: &str) -> bool {
-        matches!(self.engine.authenticate_token(secret).await, Err(ApiError::SignIn))
+        matches!(self.engine.members.authenticate_token(secret).await, Err(ApiError::SignIn))
     }
 
     async fn state(&self) -> Arc<State> {
-        self.engine.authorize_incident(&self.ada, &self.slug).await.unwrap().1
+        self.engine.access.authorize_incident(&self.ada, &self.slug).await.unwrap().1
     }
 
     async fn execute(
@@ -144,7 +143,10 @@ impl Fixture {
         caller: &TokenHolder,
         command: Command,
     ) -> Result<CommandResult, ApiError> {
-        caller.engine.execute_command(&caller.session, &self.slug, ids::command(), command).await
+        self.engine
+            .writer
+            .execute_command(&caller.session, &self.slug, ids::command(), command)
+            .await
     }
 
     async fn query(&self, caller: &TokenHolder, stream: &str) -> Result<RunStarted, ApiError> {
@@ -173,7 +175,7 @@ impl Fixture {
             control_of: None,
             expects: None,
         };
-        caller.engine.run_query(&caller.session, &self.slug, id, form).await
+        self.engine.queries.run_query(&caller.session, &self.slug, id, form).await
     }
 }
 
@@ -195,15 +197,18 @@ async fn an_agent_cannot_read_list_or_search_another_incident() {
     let fixture = Fixture::new().await;
     let other = open_incident(&fixture.engine, &fixture.ada, "Payroll outage").await;
     assert_eq!(
-        fixture.engine.search_incidents(&fixture.ada, "payroll").await.unwrap().hits.len(),
+        fixture.engine.reader.search_incidents(&fixture.ada, "payroll").await.unwrap().hits.len(),
         1
     );
     for role in [investigator(), AgentRole::Coordinator, AgentRole::Reader] {
-        let (TokenHolder { engine, session, .. }, _) =
-            fixture.connect(&fixture.ada, Some(role)).await;
-        assert_eq!(engine.authorize_read(&session, &other).await.err(), Some(ApiError::Missing));
-        assert_eq!(engine.summarize_incidents(&session).await.unwrap().len(), 1);
-        assert!(engine.search_incidents(&session, "payroll").await.unwrap().hits.is_empty());
+        let engine = &fixture.engine;
+        let (TokenHolder { session, .. }, _) = fixture.connect(&fixture.ada, Some(role)).await;
+        assert_eq!(
+            engine.access.authorize_read(&session, &other).await.err(),
+            Some(ApiError::Missing)
+        );
+        assert_eq!(engine.reader.summarize_incidents(&session).await.unwrap().len(), 1);
+        assert!(engine.reader.search_incidents(&session, "payroll").await.unwrap().hits.is_empty());
     }
 }
 
@@ -240,22 +245,32 @@ async fn repeated_and_invalid_queries_are_free() {
     for (text, id) in [("up", "first-query"), ("up", "first-query"), ("sum(", "second-query")] {
         fixture.send_query(&agent, "metrics", text, id.into()).await.unwrap();
     }
-    assert_eq!(fixture.engine.authenticate_token(&secret).await.unwrap().token.queries_used, 1);
+    assert_eq!(
+        fixture.engine.members.authenticate_token(&secret).await.unwrap().token.queries_used,
+        1
+    );
 }
 
 #[tokio::test]
 async fn a_token_cannot_create_access_that_outlasts_it() {
     let fixture = Fixture::new().await;
-    let (TokenHolder { engine, session, .. }, _) = fixture.connect(&fixture.ada, None).await;
+    let engine = &fixture.engine;
+    let (TokenHolder { session, .. }, _) = fixture.connect(&fixture.ada, None).await;
     let (slug, forbidden) = (&fixture.slug, RefusalKind::Forbidden);
     let new = NewToken::new("Another", TokenScope::Personal);
-    assert_refused(engine.create_token(&session, new).await, forbidden);
-    assert_refused(engine.create_join_link(&session, slug, Role::Reader, 1).await, forbidden);
+    assert_refused(engine.members.create_token(&session, new).await, forbidden);
     assert_refused(
-        engine.create_upload_token(&session, slug, &"metrics".into(), 1).await,
+        engine.members.create_join_link(&session, slug, Role::Reader, 1).await,
         forbidden,
     );
-    assert_refused(engine.create_account(&session, "Cy", "a long password", true).await, forbidden);
+    assert_refused(
+        engine.files.create_upload_token(&session, slug, &"metrics".into(), 1).await,
+        forbidden,
+    );
+    assert_refused(
+        engine.accounts.create_account(&session, "Cy", "a long password", true).await,
+        forbidden,
+    );
 
     let (agent, _) = fixture.connect(&fixture.ada, Some(investigator())).await;
     fixture.query(&agent, "metrics").await.unwrap();
@@ -286,12 +301,12 @@ async fn revoking_frees_the_stream_and_keeps_the_agents_name() {
     let (agent, secret) = fixture.connect(ada, Some(investigator())).await;
     fixture.query(&agent, "metrics").await.unwrap();
     assert_refused(fixture.issue(ben, Some(investigator())).await, RefusalKind::Forbidden);
-    assert_refused(engine.revoke_token(ben, &agent.token.id).await, RefusalKind::Forbidden);
+    assert_refused(engine.members.revoke_token(ben, &agent.token.id).await, RefusalKind::Forbidden);
 
-    engine.revoke_token(ada, &agent.token.id).await.unwrap();
+    engine.members.revoke_token(ada, &agent.token.id).await.unwrap();
     assert!(fixture.is_rejected(&secret).await);
     assert_refused(fixture.query(&agent, "metrics").await, RefusalKind::Forbidden);
-    let (_, state, names) = engine.authorize_read(ada, slug).await.unwrap();
+    let (_, state, names) = engine.access.authorize_read(ada, slug).await.unwrap();
     let author = &names.0[&state.evidence.values().next().unwrap().recorded.by];
     assert_eq!((author.name.as_str(), author.agent), ("Robot", true));
     assert_eq!(state.streams[0].owner, None);
@@ -301,7 +316,7 @@ async fn revoking_frees_the_stream_and_keeps_the_agents_name() {
 async fn tokens_end_with_their_creators_membership_or_account() {
     let fixture = Fixture::new().await;
     let Fixture { engine, ada, ben, slug, .. } = &fixture;
-    let set_role = |role| engine.set_member(ada, slug, ids::command(), "Ben".into(), role);
+    let set_role = |role| engine.members.set_member(ada, slug, ids::command(), "Ben".into(), role);
     set_role(Some(Role::Investigator)).await.unwrap();
     let (_, agent) = fixture.connect(ben, Some(investigator())).await;
     let (_, personal) = fixture.connect(ben, None).await;
@@ -310,7 +325,7 @@ async fn tokens_end_with_their_creators_membership_or_account() {
     assert!(fixture.is_rejected(&agent).await);
     assert!(!fixture.is_rejected(&personal).await);
     for change in [AccountChange::Disable, AccountChange::Enable] {
-        engine.change_account(ada, &"Ben".into(), change).await.unwrap();
+        engine.accounts.change_account(ada, &"Ben".into(), change).await.unwrap();
         assert!(fixture.is_rejected(&personal).await);
     }
 }
@@ -322,10 +337,11 @@ async fn losing_write_access_revokes_a_members_agents_and_invite_links() {
     {
         let fixture = Fixture::new().await;
         let Fixture { engine, ada, ben, slug, .. } = &fixture;
-        let set_role = |role| engine.set_member(ada, slug, ids::command(), "Ben".into(), role);
+        let set_role =
+            |role| engine.members.set_member(ada, slug, ids::command(), "Ben".into(), role);
         set_role(Some(Role::Investigator)).await.unwrap();
         let (_, agent) = fixture.connect(ben, Some(investigator())).await;
-        let (ledger, ..) = engine.authorize_read(ada, slug).await.unwrap();
+        let (ledger, ..) = engine.access.authorize_read(ada, slug).await.unwrap();
         let expires = START.plus_secs(3600);
         for issuer in ["Ada", "Ben"] {
             engine
@@ -337,7 +353,7 @@ async fn losing_write_access_revokes_a_members_agents_and_invite_links() {
 
         set_role(role).await.unwrap();
         assert_eq!(fixture.is_rejected(&agent).await, revoked);
-        let links = engine.load_roster(ada, slug, None).await.unwrap().links;
+        let links = engine.members.load_roster(ada, slug, None).await.unwrap().links;
         let has_link = |name: &str| links.iter().any(|link| link.created_by == name);
         assert_eq!((has_link("Ada"), has_link("Ben")), (true, !revoked));
     }

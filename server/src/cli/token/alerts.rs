@@ -2,14 +2,14 @@
 
 use super::{ListedToken, explain, format_expiry};
 use crate::cli::error::CliError;
-use api::administration::Administration;
 use api::records::AlertTokenInfo;
+use api::services::MemberService;
 use engine::{Engine, command_line_session};
 use ledger::model::actor::Names;
 
 /// The alert tokens of all accounts.
 pub(super) async fn load(engine: &Engine, context: &str) -> Result<Vec<AlertTokenInfo>, CliError> {
-    let tokens = engine.list_alert_tokens(&command_line_session()).await;
+    let tokens = engine.members.list_alert_tokens(&command_line_session()).await;
     tokens.map_err(|error| explain(context, error))
 }
 

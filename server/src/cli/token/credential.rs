@@ -3,7 +3,8 @@
 use super::{Create, ListedToken, explain, format_expiry};
 use crate::cli::error::CliError;
 use api::caller::Session;
-use api::credentials::{CredentialInfo, Credentials, NewCredential};
+use api::credentials::{CredentialInfo, NewCredential};
+use api::services::MemberService;
 use engine::{Engine, command_line_session};
 use ledger::model::actor::Names;
 
@@ -17,7 +18,7 @@ pub(super) async fn create(
     new.name = arguments.name;
     new.hours = arguments.hours.unwrap_or(new.hours);
     new.daily_queries = arguments.budget;
-    let issued = engine.create_credential(owner, new).await;
+    let issued = engine.members.create_credential(owner, new).await;
     let issued = issued.map_err(|error| explain("could not create the credential", error))?;
     let CredentialInfo { id, name, expires, .. } = issued.info;
     eprintln!("Created credential {id} for {name}, valid until {}.", format_expiry(expires));
@@ -26,7 +27,7 @@ pub(super) async fn create(
 
 /// The active credentials of all accounts.
 pub(super) async fn load(engine: &Engine, context: &str) -> Result<Vec<CredentialInfo>, CliError> {
-    let credentials = engine.list_credentials(&command_line_session()).await;
+    let credentials = engine.members.list_credentials(&command_line_session()).await;
     credentials.map_err(|error| explain(context, error))
 }
 

@@ -2,9 +2,9 @@
 
 use super::Incident;
 use crate::demo::cluster::DRILL_METRICS;
-use api::alerts::Alerts;
 use api::caller::Session;
 use api::error::ApiError;
+use api::services::AlertService;
 use engine::{UploadError, failed};
 use evidence::time::Micros;
 use ledger::model::state::State;
@@ -48,7 +48,7 @@ pub(super) async fn notify(
     ended_at: Option<Micros>,
 ) -> Result<(), ApiError> {
     let payload = write_notification(scenario, ended_at).to_string();
-    match incident.engine.record_notification(sender, &incident.slug, payload).await {
+    match incident.engine.alerts.record_notification(sender, &incident.slug, payload).await {
         Ok(_) => Ok(()),
         Err(UploadError::Api(error)) => Err(error),
         Err(error) => Err(failed(error)),
@@ -61,7 +61,7 @@ pub(super) async fn start_first_look(
     scenario: &Drill,
 ) -> Result<(), ApiError> {
     let payload = write_notification(scenario, None).to_string();
-    incident.engine.start_from_alert(sender, &incident.slug, payload, true).await
+    incident.engine.alerts.start_from_alert(sender, &incident.slug, payload, true).await
 }
 
 fn list_labels() -> BTreeMap<String, String> {

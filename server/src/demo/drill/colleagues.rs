@@ -5,7 +5,7 @@ use super::{COORDINATOR, Incident, sign_in};
 use api::caller::Session;
 use api::error::ApiError;
 use api::records::{RunForm, RunStarted};
-use api::services::{Commands, Queries};
+use api::services::{QueryService, WriteService};
 use engine::failed;
 use engine::requests::ids;
 use evidence::time::Micros;
@@ -95,7 +95,8 @@ impl<'a> Colleague<'a> {
     /// Returns the first ID that the command created.
     pub async fn execute(&self, command: Command) -> Result<Option<AnyId>, ApiError> {
         let Incident { engine, slug, .. } = self.incident;
-        let result = engine.execute_command(&self.session, slug, ids::command(), command).await?;
+        let result =
+            engine.writer.execute_command(&self.session, slug, ids::command(), command).await?;
         Ok(result.ids.first().copied())
     }
 
@@ -112,14 +113,18 @@ impl<'a> Colleague<'a> {
             to: "now".to_owned(),
             ..RunForm::new(stream.into(), language.to_owned(), text.to_owned())
         };
-        let evidence = match engine.run_query(&self.session, slug, ids::command(), form).await? {
-            RunStarted::InLine { evidence, .. } => evidence,
-            RunStarted::NotSent { reason, .. } => {
-                return Err(failed(io::Error::other(reason.what)));
-            }
-        };
+        let evidence =
+            match engine.queries.run_query(&self.session, slug, ids::command(), form).await? {
+                RunStarted::InLine { evidence, .. } => evidence,
+                RunStarted::NotSent { reason, .. } => {
+                    return Err(failed(io::Error::other(reason.what)));
+                }
+            };
         let is_answered = |state: &State| !state.is_pending(evidence);
-        engine.wait_until(ledger, &is_answered, tokio::time::sleep(MAX_QUERY_WAIT)).await?;
+        engine
+            .incidents
+            .wait_until(ledger, &is_answered, tokio::time::sleep(MAX_QUERY_WAIT))
+            .await?;
         Ok(evidence)
     }
 

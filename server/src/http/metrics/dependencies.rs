@@ -19,7 +19,7 @@ pub(super) async fn collect(engine: &Engine) -> Registry {
     register_tasks(&mut registry, engine);
 
     let deliveries = Family::<Labels, Counter>::default();
-    for (outcome, count) in engine.list_delivery_counts() {
+    for (outcome, count) in engine.alerts.list_delivery_counts() {
         deliveries.get_or_create(&vec![("outcome", outcome.to_owned())]).inc_by(count);
     }
     registry.register("webhook_deliveries", "Webhook notifications by outcome", deliveries);

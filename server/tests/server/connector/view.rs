@@ -140,9 +140,9 @@ async fn check_rows_follow_a_full_disk(site: &Site) {
     IS_DISK_FULL.store(true, Ordering::SeqCst);
     let result = site.post_rest("queries", json!({ "query": "dev" })).await;
     let id: EvidenceId = result["id"].as_str().unwrap().parse().unwrap();
-    let ledger = site.engine.ledger_at(&site.slug).await.unwrap();
+    let ledger = site.engine.incidents.ledger_at(&site.slug).await.unwrap();
     let has_rows = |state: &State| state.find_stored_rows(id).is_some();
     let patience = tokio::time::sleep(Duration::from_secs(30));
-    let state = site.engine.wait_until(&ledger, &has_rows, patience).await.unwrap();
+    let state = site.engine.incidents.wait_until(&ledger, &has_rows, patience).await.unwrap();
     assert!(has_rows(&state), "the rows of {id} were not stored");
 }

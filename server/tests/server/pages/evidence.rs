@@ -163,8 +163,8 @@ async fn log_lines_show_the_total_and_can_be_cited() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unreadable_result_does_not_break_the_page() {
     let site = Site::start().await;
-    let ledger = site.engine.ledger_at(&Slug(SLUG.into())).await.unwrap();
-    let state = site.engine.state(&ledger).await.unwrap();
+    let ledger = site.engine.incidents.ledger_at(&Slug(SLUG.into())).await.unwrap();
+    let state = site.engine.incidents.state(&ledger).await.unwrap();
     let response = state.evidence.get(&EvidenceId(1)).unwrap().blob().unwrap();
     site.engine.bodies.remove(&ledger, &response.body).await.unwrap();
     let card = card(&site, "E-1").await;

@@ -2,7 +2,6 @@
 
 use super::incident::SLUG;
 use super::{Site, extract};
-use api::services::JoinLinks;
 use ledger::id::Slug;
 use ledger::model::event::Role;
 
@@ -185,8 +184,8 @@ async fn the_sign_in_page_has_a_plain_form() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_join_link_asks_for_a_name_only() {
     let site = Site::start().await;
-    let (cora, slug) = (site.engine.impersonate("cora").await.unwrap(), Slug(SLUG.into()));
-    let link = site.engine.create_join_link(&cora, &slug, Role::Reader, 1).await.unwrap();
+    let (cora, slug) = (site.engine.access.impersonate("cora").await.unwrap(), Slug(SLUG.into()));
+    let link = site.engine.members.create_join_link(&cora, &slug, Role::Reader, 1).await.unwrap();
     let secret = format!("value=\"{}\"", link.address.trim_start_matches("/join/"));
     let html = site.page("", &link.address).await;
     let form = extract(&html, "<form method=\"post\" action=\"/rpc/join\"", "</form>");

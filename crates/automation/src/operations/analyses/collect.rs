@@ -7,8 +7,9 @@ use crate::operations::results::Outcome;
 use crate::operations::source::choose_source;
 use crate::problem::Problem;
 use crate::streams::StreamClue;
-use api::analyses::{Analyses, Descriptor, Params, QueryRequest};
+use api::analyses::{Descriptor, Params, QueryRequest};
 use api::playbooks::RunChecksRequest;
+use api::services::AnalysisService;
 use api::traces::NAME as TRACES;
 use evidence::kafka::RequestQueryKind;
 use evidence::query::query_title;
@@ -125,7 +126,7 @@ async fn run(
         ("topics".to_owned(), input.topics),
     ]);
     options.retain(|_, value| !value.is_empty());
-    let analyses = context.engine().list_analyses();
+    let analyses = context.engine().analyses.list_analyses();
     options.keys().try_for_each(|option| check_option(&analyses, &analysis, option))?;
     let targets = choose_targets(&context, &analysis, input.stream)?;
     if from.is_empty() && analysis != api::changes::NAME {
@@ -232,7 +233,7 @@ async fn queue_within_deadline(
     request: QueryRequest,
 ) -> Result<Option<Vec<EvidenceId>>, Problem> {
     // The lookups of metric names wait in the source's queue too.
-    let admission = context.engine().admit_query(context.actor()?, source)?;
+    let admission = context.engine().queries.admit_query(context.actor()?, source)?;
     let background = context.clone();
     let queueing = tokio::spawn(async move {
         let _admission = admission;
@@ -254,8 +255,9 @@ async fn queue(
     if analysis == PLAYBOOKS {
         let QueryRequest { stream, from, to, matchers, .. } = request;
         let request = RunChecksRequest { stream, playbook: String::new(), from, to, matchers };
-        return Ok(engine.run_playbook_checks(session, slug, command_id, &request).await?);
+        return Ok(engine.analyses.run_checks(session, slug, command_id, &request).await?);
     }
-    let runs = engine.run_analysis_queries(session, slug, command_id, analysis, request).await?;
+    let runs =
+        engine.analyses.run_analysis_queries(session, slug, command_id, analysis, request).await?;
     runs.into_iter().map(require_queued).collect()
 }

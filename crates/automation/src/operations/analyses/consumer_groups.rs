@@ -5,7 +5,7 @@ use super::{NO_EVIDENCE, format_choice};
 use crate::context::Context;
 use crate::problem::Problem;
 use api::consumer_groups::ConsumerGroupsParams;
-use api::services::Kafka;
+use api::services::KafkaService;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -37,14 +37,11 @@ pub(super) async fn analyze(
         of: format_choice(&context, input.evidence)?,
         group: input.group.clone(),
     };
-    let page = Kafka::consumer_groups(
-        context.engine(),
-        context.session(),
-        &context.slug,
-        &context.state,
-        params,
-    )
-    .await?;
+    let page = context
+        .engine()
+        .kafka
+        .consumer_groups(context.session(), &context.slug, &context.state, params)
+        .await?;
     let warnings = page.warnings;
     let Some(snapshot) = page.snapshot else {
         return Ok(ConsumerGroups {

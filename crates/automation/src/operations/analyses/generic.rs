@@ -5,7 +5,8 @@ use crate::context::{Context, non_empty, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::operations::results::{Table, format_table};
 use crate::problem::Problem;
-use api::analyses::{Analyses, Descriptor, Params, ResultTable};
+use api::analyses::{Descriptor, Params, ResultTable};
+use api::services::AnalysisService;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -57,8 +58,10 @@ async fn analyze(
     input: Analyze,
 ) -> Result<AnalysisSummary, Problem> {
     let (engine, params) = (context.engine(), Params(input.params));
-    let result =
-        engine.analyze(context.session(), &context.slug, &context.state, &name, &params).await?;
+    let result = engine
+        .analyses
+        .analyze(context.session(), &context.slug, &context.state, &name, &params)
+        .await?;
     let origins = context.warn_of_origins(&result.evidence);
     Ok(AnalysisSummary {
         summary: non_empty(&result.headline).unwrap_or_else(|| NO_EVIDENCE.to_owned()),

@@ -5,7 +5,7 @@ use crate::context::{Context, non_empty, to_strings};
 use crate::operations::results::{Table, TimeRange, format_table};
 use crate::problem::Problem;
 use api::records::{LeadershipParams, LeadershipSection};
-use api::services::Kafka;
+use api::services::KafkaService;
 use evidence::reading::Cell;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
@@ -87,6 +87,7 @@ pub(super) async fn analyze(
     };
     let page = context
         .engine()
+        .kafka
         .leadership(context.session(), &context.slug, &context.state, params)
         .await?;
     if let Some(error) = page.unread {
@@ -96,7 +97,7 @@ pub(super) async fn analyze(
     let mut sections = page.sheets;
     let (mut shifts, mut stalls) = (Vec::new(), Vec::new());
     if !sections.is_empty() {
-        let view = context.engine().leadership_view(
+        let view = context.engine().charts.leadership_view(
             &context.ledger,
             &context.state,
             None,

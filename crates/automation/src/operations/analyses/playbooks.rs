@@ -67,6 +67,7 @@ pub(super) async fn analyze(
     let selection = RunSelection { run: input.evidence, files_only: false };
     let mut report = context
         .engine()
+        .analyzer
         .evaluate_playbooks(context.session(), &context.slug, None, selection)
         .await?;
     let hint = report.run.is_none().then_some(NO_RUN);

@@ -81,8 +81,11 @@ pub(super) async fn analyze(
         broker: input.broker.clone(),
         ..QueueMapParams::default()
     };
-    let (page, episodes) =
-        context.engine().analyze_request_path(&context.ledger, &context.state, params).await?;
+    let (page, episodes) = context
+        .engine()
+        .kafka
+        .analyze_request_path(&context.ledger, &context.state, params)
+        .await?;
     let mut path = match page.map {
         Some(map) if input.broker.is_empty() || input.broker == map.broker => {
             RequestPath::from(map)

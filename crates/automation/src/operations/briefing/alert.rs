@@ -2,8 +2,8 @@
 
 use super::rules::{FollowedRule, list_rules};
 use crate::context::{Context, non_empty};
-use api::alerts::{AlertReport, Alerts, Firing, Present};
-use api::services::Services;
+use api::alerts::{AlertReport, Firing, Present};
+use api::services::AlertService;
 use evidence::time::Micros;
 use ledger::rules::alert::FirstLookStatus;
 use ledger::rules::episodes::{Lane, Lanes, RuleStatus};
@@ -55,7 +55,7 @@ pub(super) enum FirstLookProgress {
 
 impl FirstLookProgress {
     pub fn of(context: &Context) -> Self {
-        match context.state.find_first_look_status(context.engine().now()) {
+        match context.state.find_first_look_status(context.engine().clock.now()) {
             None | Some(FirstLookStatus::LeftOut) => Self::NotRun,
             Some(FirstLookStatus::Running) => Self::Running,
             Some(FirstLookStatus::Finished) => Self::Finished,
@@ -73,9 +73,9 @@ pub(super) async fn describe_alert(
     let Context { slug, state, .. } = context;
     let alert = state.alert()?;
     // Without its figures, the chart is still cited, and get_evidence says why it cannot be read.
-    let chart = context.engine().load_alert_chart(context.session(), slug, state).await;
+    let chart = context.engine().alerts.load_alert_chart(context.session(), slug, state).await;
     let chart = chart.unwrap_or_default().unwrap_or_default();
-    let now = context.engine().now();
+    let now = context.engine().clock.now();
     let firing = Firing::find(state, present);
     let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.are_clear());
     let scanned = report.leads.as_ref().and_then(|leads| leads.windows);

@@ -156,7 +156,9 @@ async fn read_commits(context: &Context, deploy: &Event) -> Option<CommitList> {
             .map(|line| describe_commit(evidence, line, is_reversed));
         CommitList { evidence, own: own.collect(), total: lines.len(), is_complete }
     };
-    hold_memory(context.engine().reduce_response(ledger, state, evidence, list)).await.ok()?
+    hold_memory(context.engine().results.reduce_response(ledger, state, evidence, list))
+        .await
+        .ok()?
 }
 
 /// `is_reversed` means that the list was fetched for the opposite deploy, so its right side is the
@@ -270,7 +272,7 @@ async fn queue_commit_list(context: &Context, deploy: &Event, rank: usize) -> Op
         engine::requests::ids::derive_command(&context.command_id, &format!("commits-{rank}"));
     let form = RunForm::new(stream, language, text);
     let caller = context.session().caller().ok()?;
-    match context.engine().run(&caller, (ledger, state), &command_id, form).await.ok()? {
+    match context.engine().queries.run(&caller, (ledger, state), &command_id, form).await.ok()? {
         RunStarted::InLine { evidence, .. } => Some(evidence),
         RunStarted::NotSent { .. } => None,
     }

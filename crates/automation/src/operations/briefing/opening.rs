@@ -14,8 +14,9 @@ use crate::operations::analyses::changes::LatestScans;
 use crate::operations::lessons::{EarlierIncident, Lessons, describe_lessons, list_earlier};
 use crate::paging::measure;
 use crate::problem::Problem;
-use api::alerts::{Alerts, Present};
+use api::alerts::Present;
 use api::changes::FIRST_ROWS;
+use api::services::AlertService;
 use ledger::rules::root_cause;
 
 /// The most entries of each list.
@@ -66,7 +67,7 @@ pub(super) async fn build_opening(
     present: Option<&Present>,
 ) -> Result<Opening, Problem> {
     let Context { slug, state, .. } = context;
-    let report = context.engine().report_alert(context.session(), slug, state).await?;
+    let report = context.engine().alerts.report_alert(context.session(), slug, state).await?;
     let report = report.unwrap_or_default();
     let read = present.map(|present| present.lanes.clone());
     let lanes = read.filter(|lanes| !lanes.rules.is_empty()).unwrap_or_else(|| state.list_lanes());

@@ -52,7 +52,7 @@ pub(super) async fn describe_attachment(
         let mut pager = context.pager;
         if filter.is_none() && pager.cursor.is_none() {
             let analysis =
-                context.engine().analyze_file(&context.ledger, &context.state, id).await?;
+                context.engine().files.analyze_file(&context.ledger, &context.state, id).await?;
             result.warnings.extend(analysis.warnings.iter().cloned());
             attachment.summary = Some(analysis.summary.clone());
             let mut report = serde_json::to_value(&*analysis).map_err(Problem::internal)?;
@@ -66,7 +66,8 @@ pub(super) async fn describe_attachment(
         let pager = pager.reserve(&attachment).reserve(&result);
         result.add_page(read_lines(context, id, filter.unwrap_or_default(), pager).await?);
     }
-    let code = context.engine().read_code_reference(context.session(), &context.state, id).await?;
+    let code =
+        context.engine().queries.read_code_reference(context.session(), &context.state, id).await?;
     if let Some((Data::Lines { lines, .. }, origin)) = code {
         result.warnings.push(origin);
         let pager = context.pager.reserve(&attachment).reserve(&result);
@@ -85,7 +86,7 @@ async fn read_lines(
     let line = u32::try_from(pager.cursor.unwrap_or(0)).unwrap_or(u32::MAX);
     let filter = TextFilter { search, line, ..TextFilter::default() };
     let text =
-        context.engine().read_file_text(&context.ledger, &context.state, id, &filter).await?;
+        context.engine().files.read_file_text(&context.ledger, &context.state, id, &filter).await?;
     let citer = Citer::for_text(&context.state, id);
     let keyed = text.lines.into_iter().map(|line| (u64::from(line.number), line));
     let (page, cursor) = if pager.is_compact {

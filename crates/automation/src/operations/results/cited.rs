@@ -106,7 +106,7 @@ async fn open(
         }
         _ => {
             let reading =
-                context.engine().read_code_reference(context.session(), &context.state, id);
+                context.engine().queries.read_code_reference(context.session(), &context.state, id);
             let Some((Data::Lines { lines, .. }, origin)) = reading.await? else {
                 return Err(refuse(id, format!("{id} has no rows that you can read")));
             };
@@ -123,10 +123,11 @@ async fn read_view(
     id: EvidenceId,
     part: &Part,
 ) -> Result<(Vec<Line>, Vec<String>), Problem> {
-    let payload = match context.engine().load_view(&context.ledger, &context.state, id).await {
-        Err(ApiError::Missing) => None,
-        loaded => loaded?,
-    };
+    let payload =
+        match context.engine().results.load_view(&context.ledger, &context.state, id).await {
+            Err(ApiError::Missing) => None,
+            loaded => loaded?,
+        };
     let Some(payload) = payload else { return Ok(Default::default()) };
     let Part::Rows(cited) = part else { return Ok((payload.list_rows(), Vec::new())) };
     let quote = |numbers: Vec<u32>| -> Vec<Line> {
@@ -152,7 +153,7 @@ async fn read_file(
     while let Some(first) = wanted.pop_first() {
         let filter = TextFilter { line: first, ..TextFilter::default() };
         let Context { ledger, state, .. } = context;
-        let page = context.engine().read_file_text(ledger, state, id, &filter).await?;
+        let page = context.engine().files.read_file_text(ledger, state, id, &filter).await?;
         for line in page.lines {
             if line.number == first || wanted.remove(&line.number) {
                 lines.push(super::data::to_line(line.number, line.text));
@@ -196,7 +197,8 @@ async fn open_response(
             Data::Nothing | Data::Total(_) => Err(refuse(id, format!("{id} has no rows"))),
         }
     };
-    let opened = context.engine().reduce_cited_rows(&context.ledger, &context.state, id, open);
+    let opened =
+        context.engine().results.reduce_cited_rows(&context.ledger, &context.state, id, open);
     opened.await?.ok_or_else(|| refuse(id, format!("{id} has no stored response")))?
 }
 

@@ -9,9 +9,10 @@ use crate::problem::Problem;
 use crate::share::round_share;
 use analysis_base::log_explorer::{LogScope, QueryWriter, Schema, find_hint, find_search};
 use api::explore::{
-    Change, Content, Exploration, Explorer, FieldDifference, FieldValue, FieldsView, PatternRow,
+    Change, Content, Exploration, FieldDifference, FieldValue, FieldsView, PatternRow,
     PatternsView, SampleSize, Severity, Status, ValueCount, ValuesView,
 };
+use api::services::QueryService;
 use evidence::display::shorten;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
@@ -156,7 +157,8 @@ pub(super) async fn add_summary(
     mut result: Evidence,
 ) -> Result<Evidence, Problem> {
     let Context { slug, state, .. } = context;
-    let exploration = context.engine().read_exploration(context.session(), slug, state, id).await?;
+    let exploration =
+        context.engine().queries.read_exploration(context.session(), slug, state, id).await?;
     // The generated Query DSL would only crowd out the data.
     result.request = None;
     let label = state.find_run(id).and_then(|run| run.query.ask.exploration());

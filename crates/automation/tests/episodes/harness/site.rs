@@ -57,14 +57,14 @@ impl Site {
         let engine = &server.engine;
         let person = NewPerson { name: USER, admin: true, agent: false };
         engine.auth.add_without_password(&USER.into(), person, now).await.unwrap();
-        let session = engine.impersonate(USER).await.unwrap();
+        let session = engine.access.impersonate(USER).await.unwrap();
         let token = NewToken {
             name: "Alerts".into(),
             scope: TokenScope::Personal,
             hours: TOKEN_HOURS,
             query_budget: 1_000,
         };
-        let token = engine.create_token(&session, token).await.unwrap().secret;
+        let token = engine.members.create_token(&session, token).await.unwrap().secret;
         Self {
             server,
             client: build_client(),

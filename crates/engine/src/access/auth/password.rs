@@ -21,7 +21,7 @@ const MAX_BYTES: usize = 1024;
 
 /// Matches no password; used for unknown names and passwordless accounts. It has the parameters
 /// above, so verifying it takes the usual time.
-pub(super) const UNUSABLE: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+pub(crate) const UNUSABLE: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// Hashes and verifies passwords on blocking threads, with limited concurrency.
 #[derive(Clone, Debug)]

@@ -95,18 +95,18 @@ fn admits_identity(oidc: &OidcConfig, identity: &Identity) -> bool {
     oidc.issuer == identity.issuer && admits(oidc, &identity.groups)
 }
 
-pub(super) fn session_deadline(oidc: &OidcConfig, started: Micros) -> Micros {
+pub(crate) fn session_deadline(oidc: &OidcConfig, started: Micros) -> Micros {
     started.plus_secs(i64::from(oidc.session_hours) * 3600)
 }
 
-pub(super) fn admits(oidc: &OidcConfig, groups: &[String]) -> bool {
+pub(crate) fn admits(oidc: &OidcConfig, groups: &[String]) -> bool {
     oidc.admits_everybody()
         || oidc.allowed_groups.as_ref().is_some_and(|allowed| shares_group(allowed, groups))
         || grants_admin(oidc, groups) == Some(true)
 }
 
 /// `None` if administrator rights do not depend on groups.
-pub(super) fn grants_admin(oidc: &OidcConfig, groups: &[String]) -> Option<bool> {
+pub(crate) fn grants_admin(oidc: &OidcConfig, groups: &[String]) -> Option<bool> {
     oidc.admin_groups.as_ref().map(|admins| shares_group(admins, groups))
 }
 

@@ -25,8 +25,8 @@ struct Search {
 impl FirstLook {
     /// Records one query of each source, or notes why it could not. A recording has no answer to it.
     pub(super) async fn list_commits(&self, windows: Windows) {
-        let Ok(state) = self.engine.state(&self.ledger).await else { return };
-        let sources = &self.engine.sources;
+        let Ok(state) = self.service.incidents.state(&self.ledger).await else { return };
+        let sources = &self.service.sources;
         let mut searches = BTreeMap::new();
         for stream in &state.streams {
             if let Some(name) = stream.source.as_deref()
@@ -57,11 +57,13 @@ impl FirstLook {
     }
 
     async fn submit_commit_search(&self, search: &Search) -> Result<RunStarted, ApiError> {
-        let Self { engine, ledger, .. } = self;
-        let state = engine.state(ledger).await?;
+        let Self { service, ledger, .. } = self;
+        let state = service.incidents.state(ledger).await?;
         let (caller, command_id) = (system_caller(), ids::command());
-        let source =
-            engine.open_source(&caller, (ledger, &state), &command_id, &search.stream).await?;
+        let source = service
+            .queries
+            .open_source(&caller, (ledger, &state), &command_id, &search.stream)
+            .await?;
         source.for_analysis(NAME).submit("", search.query.clone()).await
     }
 }

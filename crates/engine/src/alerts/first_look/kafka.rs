@@ -45,10 +45,10 @@ impl FirstLook {
     /// Runs the steps that suit the alert, on the source of its chart. Without a chart, it takes the
     /// first source of metrics on which one of them can run.
     pub(super) async fn analyze_kafka(&self, windows: Windows) {
-        let Ok(state) = self.engine.state(&self.ledger).await else { return };
+        let Ok(state) = self.service.incidents.state(&self.ledger).await else { return };
         let alert = AlertScope::read(&state);
         let chart = state.find_alert_chart().and_then(|id| state.find_run(id));
-        let mut targets = self.engine.sources.list_scan_targets(&state);
+        let mut targets = self.service.sources.list_scan_targets(&state);
         targets.retain(|target| {
             target.has_metrics
                 && !target.is_recording
@@ -79,7 +79,7 @@ impl FirstLook {
 
     /// Repeats the only step that has a baseline, if a first look has run it.
     pub(super) async fn compare_requests_again(&self, windows: Windows) -> Result<(), Skip> {
-        let state = self.engine.state(&self.ledger).await?;
+        let state = self.service.incidents.state(&self.ledger).await?;
         let is_comparison = |id: EvidenceId| {
             state.is_from_first_look(id)
                 && state.find_analysis_run(id).is_some_and(|run| run.analysis == request_path::NAME)
@@ -87,7 +87,7 @@ impl FirstLook {
         let Some(earlier) = state.evidence.values().rfind(|record| is_comparison(record.id)) else {
             return Ok(());
         };
-        let targets = self.engine.sources.list_scan_targets(&state);
+        let targets = self.service.sources.list_scan_targets(&state);
         let target = targets
             .iter()
             .find(|target| target.stream == earlier.stream)
@@ -98,15 +98,16 @@ impl FirstLook {
     /// Fails if the step's queries could not be queued. Keeps its permit until they have all ended.
     async fn run_step(&self, target: &Target, step: Step, windows: Windows) -> Result<(), Skip> {
         let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
-        let known = self.engine.state(&self.ledger).await?.evidence.keys().next_back().copied();
+        let known =
+            self.service.incidents.state(&self.ledger).await?.evidence.keys().next_back().copied();
         // With the same ID, a second attempt on a busy source does not repeat the queued queries.
         let command_id = ids::command();
         permit
             .submit_when_admitted(|| self.submit_step(target, step, windows, &command_id))
             .await?;
-        let queries = list_queries(&*self.engine.state(&self.ledger).await?, known);
+        let queries = list_queries(&*self.service.incidents.state(&self.ledger).await?, known);
         let have_ended = |state: &State| !queries.iter().any(|id| state.is_pending(*id));
-        let state = self.engine.wait_until(&self.ledger, &have_ended, pending()).await?;
+        let state = self.service.incidents.wait_until(&self.ledger, &have_ended, pending()).await?;
         for id in &queries {
             let Some(run) = state.find_run(*id) else { continue };
             if let Some(answer) = run.answer() {
@@ -127,10 +128,12 @@ impl FirstLook {
         windows: Windows,
         command_id: &CommandId,
     ) -> Result<RunStarted, ApiError> {
-        let Self { engine, ledger, .. } = self;
-        let (state, caller) = (engine.state(ledger).await?, system_caller());
-        let source =
-            engine.open_source(&caller, (ledger, &state), command_id, &target.stream).await?;
+        let Self { service, ledger, .. } = self;
+        let (state, caller) = (service.incidents.state(ledger).await?, system_caller());
+        let source = service
+            .queries
+            .open_source(&caller, (ledger, &state), command_id, &target.stream)
+            .await?;
         let incident = windows.incident;
         let history = Window { start: incident.start.plus_secs(-LEAD_IN_SECS), ..incident };
         let (stream, from, to) =

@@ -3,7 +3,7 @@
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
 use crate::queries::targets::Target;
-use crate::requests::actors::{system_actor, system_caller};
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
@@ -16,7 +16,7 @@ use playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
 impl FirstLook {
     /// Stops at the first check that fails. `window` has no baseline, which may hold an earlier fault.
     pub(super) async fn run_playbooks(&self, metrics: &Target, window: Window) -> Result<(), Skip> {
-        let mut playbooks: Vec<_> = self.engine.playbooks().iter().collect();
+        let mut playbooks: Vec<_> = self.service.analyzer.playbooks().iter().collect();
         playbooks.retain(|playbook| metric_pattern(&[playbook]).contains("kafka"));
         let mut plan = self.plan_checks(metrics, &playbooks, window).await?;
         // What rules a match out comes first, so that an unfinished run suggests nothing wrongly.
@@ -26,7 +26,7 @@ impl FirstLook {
         let Some(metric_check) = plan.first() else { return Ok(()) };
         let mut outcome = Ok(());
         for target in self.list_targets().await {
-            if self.engine.has_live_logs(&target.source) {
+            if self.service.analyses.has_live_logs(&target.source) {
                 outcome = outcome.and(self.run_log_checks(&target, &playbooks, metric_check).await);
             }
         }
@@ -39,13 +39,15 @@ impl FirstLook {
         playbooks: &[&Playbook],
         metric_check: &PlannedCheck,
     ) -> Result<(), Skip> {
-        let Self { engine, ledger, .. } = self;
+        let Self { service, ledger, .. } = self;
         // Planning may ask the source how its lines name the scope.
         let permit = self.acquire_lane(&logs.source, Lane::Analyses).await?;
         permit.check_source().await?;
         let caller = system_caller();
-        let searches =
-            engine.plan_log_checks(&caller, ledger, &logs.stream, playbooks, metric_check).await?;
+        let searches = service
+            .analyses
+            .plan_log_checks(&caller, ledger, &logs.stream, playbooks, metric_check)
+            .await?;
         drop(permit);
         self.run_checks(logs, &searches).await
     }
@@ -56,13 +58,15 @@ impl FirstLook {
         playbooks: &[&Playbook],
         window: Window,
     ) -> Result<Vec<PlannedCheck>, Skip> {
-        let Self { engine, ledger, .. } = self;
+        let Self { service, ledger, .. } = self;
         let permit = self.acquire_lane(&target.source, Lane::Analyses).await?;
         permit.check_source().await?;
         let (state, caller, command_id) =
-            (engine.state(ledger).await?, system_caller(), ids::command());
-        let source =
-            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
+            (service.incidents.state(ledger).await?, system_caller(), ids::command());
+        let source = service
+            .queries
+            .open_source(&caller, (ledger, &state), &command_id, &target.stream)
+            .await?;
         let request = RunChecksRequest {
             stream: target.stream.clone(),
             playbook: String::new(),
@@ -90,11 +94,13 @@ impl FirstLook {
         target: &Target,
         planned: &PlannedCheck,
     ) -> Result<RunStarted, ApiError> {
-        let Self { engine, ledger, .. } = self;
+        let Self { service, ledger, .. } = self;
         let (state, caller, command_id) =
-            (engine.state(ledger).await?, system_caller(), ids::command());
-        let source =
-            engine.open_source(&caller, (ledger, &state), &command_id, &target.stream).await?;
+            (service.incidents.state(ledger).await?, system_caller(), ids::command());
+        let source = service
+            .queries
+            .open_source(&caller, (ledger, &state), &command_id, &target.stream)
+            .await?;
         source.submit_check("check", planned.query.clone(), planned.check.clone()).await
     }
 }

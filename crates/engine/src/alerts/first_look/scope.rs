@@ -20,12 +20,18 @@ impl FirstLook {
 
     /// Selects everything if the incident cannot be read, in which case no scan can be recorded either.
     pub(in crate::alerts) async fn read_scope(&self) -> Scope {
-        self.engine.state(&self.ledger).await.map(|state| state.scope()).unwrap_or_default()
+        self.service
+            .incidents
+            .state(&self.ledger)
+            .await
+            .map(|state| state.scope())
+            .unwrap_or_default()
     }
 
     async fn measure_scope(&self, windows: Windows) -> Result<(), Skip> {
-        let state = self.engine.state(&self.ledger).await?;
-        let Some(mut lookup) = self.engine.prepare_scope_lookup(&self.ledger, &state, windows)
+        let state = self.service.incidents.state(&self.ledger).await?;
+        let Some(mut lookup) =
+            self.service.queries.prepare_scope_lookup(&self.ledger, &state, windows)
         else {
             return Ok(());
         };

@@ -27,14 +27,14 @@ impl FirstLook {
 
     /// Returns whether it recorded a wider scope.
     async fn add_traced_callees(&self, windows: Windows) -> Result<bool, Skip> {
-        let state = self.engine.state(&self.ledger).await?;
+        let state = self.service.incidents.state(&self.ledger).await?;
         let earlier = state.scope();
         if earlier.origin != Origin::Alert || earlier.members.is_empty() {
             return Ok(false);
         }
-        let context = self.engine.open_context(&self.ledger, &state);
+        let context = self.service.analyzer.open_context(&self.ledger, &state);
         let calls = require_reads(hold_memory(list_traced_calls(&context))).await?;
-        let lookup = self.engine.prepare_scope_lookup(&self.ledger, &state, windows);
+        let lookup = self.service.queries.prepare_scope_lookup(&self.ledger, &state, windows);
         let Some(mut lookup) = lookup.filter(|_| !calls.is_empty()) else { return Ok(false) };
         lookup.search.traced_calls = calls;
         let permit = self.acquire_lane(&lookup.search.source, Lane::Scopes).await?;

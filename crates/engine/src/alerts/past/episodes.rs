@@ -34,7 +34,7 @@ pub(super) type Workload<'a> = Vec<(&'a str, &'a str)>;
 
 /// One time for which an alert fired.
 #[derive(Clone, Copy)]
-pub(super) struct Firing<'a> {
+pub(crate) struct Firing<'a> {
     pub labels: &'a AlertLabels,
     pub location: &'a AlertLocation<'a>,
     pub track: &'a AlertTrack,

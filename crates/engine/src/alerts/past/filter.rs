@@ -3,7 +3,7 @@
 use sources::alert_history::AlertLabels;
 
 /// An alert must match every term, in any case.
-pub(super) struct Filter(Vec<Term>);
+pub(crate) struct Filter(Vec<Term>);
 
 enum Term {
     /// The name of a label, or a part of any value, including the rule's name.

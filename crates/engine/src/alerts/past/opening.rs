@@ -2,19 +2,16 @@
 
 use super::episodes::{Firing, list_episodes, locate_alerts};
 use super::explain;
-use crate::requests::ids;
+use crate::alerts::Alerts;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
-use api::alerts::Alerts;
 use api::caller::Session;
 use api::error::ApiError;
-use api::services::Commands;
 use evidence::import::paste::{FiringAlert, parse_severity, title_alerts};
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
-use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
+use ledger::model::command::{NewIncident, NewStream};
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
 use ledger::rules::alert::Alert;
@@ -25,10 +22,8 @@ use sha2::{Digest, Sha256};
 use sources::alert_history::{AlertHistory, AlertLabels, AlertTrack, RULE_LABEL, name_rule};
 use std::time::{Duration, Instant};
 
-const OPERATION: &str = "could not open the alert";
-/// The severity and the limits of labels are those of the webhook.
-const DEFAULT_SEVERITY: u8 = 3;
-const MAX_LABELS: usize = 32;
+pub(crate) const OPERATION: &str = "could not open the alert";
+
 const MAX_LABEL_CHARS: usize = 200;
 /// The first alerts of an episode are enough to name it and to chart it.
 const MAX_ALERTS: usize = 200;
@@ -46,18 +41,23 @@ const USUAL_INTERVAL_US: i64 = 60_000_000;
 /// The limit on incidents that are loaded to look for the alert. The nearest onsets come first.
 const MAX_CANDIDATES: usize = 50;
 
+/// The severity and the limits of labels are those of the webhook.
+const DEFAULT_SEVERITY: u8 = 3;
+
+const MAX_LABELS: usize = 32;
+
 /// Identifies an episode by its first alert, on any server and after the history was read again.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Choice {
-    source: String,
+pub(crate) struct Choice {
+    pub(crate) source: String,
     /// Digests, as labels can be long.
-    rule: String,
+    pub(crate) rule: String,
     labels: String,
-    start: Micros,
+    pub(crate) start: Micros,
 }
 
 /// One alert of the chosen episode.
-struct ChosenAlert {
+pub(crate) struct ChosenAlert {
     labels: AlertLabels,
     /// From its start to its end, or to its latest evaluation while it fires.
     window: Window,
@@ -151,46 +151,12 @@ impl ChosenAlert {
     }
 }
 
-impl Engine {
-    pub(in crate::alerts) async fn open_chosen_alert(
-        &self,
-        session: &Session,
-        choice: &str,
-        streams: Vec<NewStream>,
-    ) -> Result<Slug, ApiError> {
-        let me = &self.require_account(session, OPERATION)?.actor.id;
-        let choice: Choice = serde_json::from_str(choice).map_err(|_| {
-            refuse(OPERATION, "it is not an alert from the list", "Reload the page.")
-        })?;
-        self.authorize_source(me, &choice.source).await?;
-        let mut alerts = self.refine(&choice.source, self.wait_for_alerts(&choice).await?).await?;
-        self.reopen_cut_alerts(&choice.source, &mut alerts).await?;
-        let json = json!(self.write_alerts(&choice.source, &alerts).await).to_string();
-        let mut permitted = Vec::new();
-        for stream in streams {
-            if self.may_query(me, stream.source.as_deref().unwrap_or_default()).await? {
-                permitted.push(stream);
-            }
-        }
-        let command =
-            Command::Incident(IncidentCommand::Open(plan_incident(&alerts, &json, permitted)));
-        let lock_name = format!("past-alert/{}/{}", choice.rule, choice.start.0);
-        let (engine, session) = (self.clone(), session.clone());
-        // Spawn a task, so that no incident is left without its alert if the client disconnects.
-        let open = async move {
-            let _lock = engine.coordination().lock(&lock_name).await.map_err(failed)?;
-            if let Some(slug) = engine.find_incident_of(&session, &alerts).await? {
-                return Ok(slug);
-            }
-            let slug = engine.create_incident(&session, ids::command(), command).await?;
-            engine.start_from_alert(&session, &slug, json, true).await?;
-            Ok(slug)
-        };
-        self.tasks().spawn("past_alert", open).await.map_err(failed)?
-    }
-
+impl Alerts {
     /// Refreshes the history first, because the alerts may have ended since they were listed.
-    async fn wait_for_alerts(&self, choice: &Choice) -> Result<Vec<ChosenAlert>, ApiError> {
+    pub(crate) async fn wait_for_alerts(
+        &self,
+        choice: &Choice,
+    ) -> Result<Vec<ChosenAlert>, ApiError> {
         let (started, clicked) = (Instant::now(), self.clock.now());
         let read = |reuse_time| self.sources.read_alert_history(&choice.source, reuse_time);
         let mut history = read(Duration::ZERO).ok_or_else(explain_absence)?;
@@ -208,13 +174,13 @@ impl Engine {
             if is_last_try {
                 return Err(history.failure.as_ref().map_or_else(explain_absence, explain_failure));
             }
-            self.tasks().pause(POLL_INTERVAL).await;
+            self.tasks.pause(POLL_INTERVAL).await;
             history = read(Duration::MAX).ok_or_else(explain_absence)?;
         }
     }
 
     /// Gives each summary its exact times and labels. The result is in the order of the starts.
-    async fn refine(
+    pub(crate) async fn refine(
         &self,
         source: &str,
         alerts: Vec<ChosenAlert>,
@@ -231,7 +197,7 @@ impl Engine {
     }
 
     /// Marks alerts as still firing if they ended only because the source's data ended.
-    async fn reopen_cut_alerts(
+    pub(crate) async fn reopen_cut_alerts(
         &self,
         source: &str,
         alerts: &mut [ChosenAlert],
@@ -248,9 +214,9 @@ impl Engine {
     }
 
     /// Adds the expression of each alert whose rule still exists, and the annotations while it fires.
-    async fn write_alerts(&self, source: &str, alerts: &[ChosenAlert]) -> Vec<Value> {
+    pub(crate) async fn write_alerts(&self, source: &str, alerts: &[ChosenAlert]) -> Vec<Value> {
         let rules =
-            self.tasks().timeout(MAX_OPTIONAL_WAIT, self.sources.fetch_alert_rules(source)).await;
+            self.tasks.timeout(MAX_OPTIONAL_WAIT, self.sources.fetch_alert_rules(source)).await;
         let rules = rules.ok().and_then(Result::ok).unwrap_or_default();
         let known = self.sources.known().into_iter().find(|known| known.name == source);
         let base = known.and_then(|mut known| known.base_urls.pop()).unwrap_or_default();
@@ -283,13 +249,13 @@ impl Engine {
     }
 
     /// Among the incidents that the session may see. An open one is preferred.
-    async fn find_incident_of(
+    pub(crate) async fn find_incident_of(
         &self,
         session: &Session,
         alerts: &[ChosenAlert],
     ) -> Result<Option<Slug>, ApiError> {
         let Some(start) = alerts.first().map(|first| first.window.start) else { return Ok(None) };
-        let mut candidates = self.list_summaries(session).await?;
+        let mut candidates = self.access.list_summaries(session).await?;
         // The clocks of the source and of this server may differ.
         candidates.retain(|summary| {
             !summary.is_drill && summary.row.opened >= start.plus_secs(-CURRENT_SECS)
@@ -300,7 +266,7 @@ impl Engine {
         candidates.truncate(MAX_CANDIDATES);
         candidates.sort_by_key(|summary| summary.row.closed.is_some());
         for summary in candidates {
-            let state = self.state(&summary.ledger).await?;
+            let state = self.incidents.state(&summary.ledger).await?;
             if alerts.iter().take(MAX_ALERTS).any(|alert| alert.belongs_to(&state)) {
                 return Ok(Some(summary.row.slug.clone()));
             }
@@ -309,7 +275,23 @@ impl Engine {
     }
 }
 
-fn plan_incident(alerts: &[ChosenAlert], json: &str, streams: Vec<NewStream>) -> NewIncident {
+pub(crate) fn clip(label: &str) -> String {
+    printable(label).take(MAX_LABEL_CHARS).collect()
+}
+
+fn explain_absence() -> ApiError {
+    refuse(OPERATION, "its source no longer lists it", "Reload the page, or start with a title.")
+}
+
+fn explain_failure(reason: &Reason) -> ApiError {
+    refuse(OPERATION, explain(reason), "Try again, or start with a title.")
+}
+
+pub(crate) fn plan_incident(
+    alerts: &[ChosenAlert],
+    json: &str,
+    streams: Vec<NewStream>,
+) -> NewIncident {
     let is_shared = |(name, value): &(&String, &String)| {
         alerts.iter().all(|alert| alert.labels.get(*name) == Some(*value))
     };
@@ -326,16 +308,4 @@ fn plan_incident(alerts: &[ChosenAlert], json: &str, streams: Vec<NewStream>) ->
         solo: true,
         private: false,
     }
-}
-
-fn clip(label: &str) -> String {
-    printable(label).take(MAX_LABEL_CHARS).collect()
-}
-
-fn explain_absence() -> ApiError {
-    refuse(OPERATION, "its source no longer lists it", "Reload the page, or start with a title.")
-}
-
-fn explain_failure(reason: &Reason) -> ApiError {
-    refuse(OPERATION, explain(reason), "Try again, or start with a title.")
 }

@@ -45,7 +45,7 @@ impl<'a> RowKey<'a> {
 }
 
 /// Adds the rows of the episodes in which any alert passes the filter.
-pub(super) fn add_rows(
+pub(crate) fn add_rows(
     list: &mut PastAlerts,
     source: &str,
     history: &AlertHistory,
@@ -177,7 +177,7 @@ fn name_others(subjects: &Subjects<'_>, episode: &FiringGroup<'_>) -> String {
 }
 
 /// Sorts the rows of all sources, and returns how many it removed.
-pub(super) fn keep_first_rows(rows: &mut Vec<AlertRow>, now: Micros) -> usize {
+pub(crate) fn keep_first_rows(rows: &mut Vec<AlertRow>, now: Micros) -> usize {
     let rank = |latest: &AlertEpisode| {
         let start = latest.window.start;
         (latest.is_firing && start > now.plus_secs(-DAY_SECS), start)

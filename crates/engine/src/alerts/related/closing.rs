@@ -4,9 +4,11 @@
 //! recovery, as when the failing pod has gone, it waits at least a day, and closes as not confirmed.
 
 use super::untouched::is_touched;
+use crate::alerts::Alerts;
+use crate::caches::Derived;
+use crate::failed;
 use crate::incidents::listing::Summary;
 use crate::requests::ids;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::display::format_duration;
 use evidence::time::Micros;
@@ -60,11 +62,11 @@ impl Closer {
         Self { after_secs, waiting: HashMap::new() }
     }
 
-    pub(crate) async fn close_due(&mut self, engine: &Engine) {
-        let now = engine.clock.now();
-        for ledger in engine.0.summaries.list_matching(|summary| self.is_due(summary, now)) {
+    pub(crate) async fn close_due(&mut self, service: &Alerts) {
+        let now = service.clock.now();
+        for ledger in service.summaries.list_matching(|summary| self.is_due(summary, now)) {
             // A failure is logged, and the next round tries again.
-            let Ok(outcome) = engine.close_untouched(&ledger, self.after_secs).await else {
+            let Ok(outcome) = service.close_untouched(&ledger, self.after_secs).await else {
                 continue;
             };
             let first_attempt = match self.waiting.remove(&ledger) {
@@ -72,7 +74,7 @@ impl Closer {
                 Some(Wait::Forever) | None => now,
             };
             match outcome {
-                Outcome::Settled => engine.0.summaries.invalidate(&ledger),
+                Outcome::Settled => service.summaries.forget(&ledger),
                 Outcome::Touched => drop(self.waiting.insert(ledger, Wait::Forever)),
                 Outcome::Open { seq, due } => {
                     // Each wait is as long as all earlier ones together.
@@ -95,19 +97,19 @@ impl Closer {
     }
 }
 
-impl Engine {
+impl Alerts {
     async fn close_untouched(
         &self,
         ledger: &LedgerId,
         after_secs: i64,
     ) -> Result<Outcome, ApiError> {
-        let groups = self.state(ledger).await?.list_alert_groups();
+        let groups = self.incidents.state(ledger).await?.list_alert_groups();
         // Only a person's merge gives an incident a second group.
         let [group] = groups.as_slice() else { return Ok(Outcome::Touched) };
-        let lanes = self.follower().check_lanes(ledger).await?;
+        let lanes = self.follower.check_lanes(ledger).await?;
         // An alert that fires again must either arrive in time, or find the incident closed.
         let _lease = self.lock_alert_group(group).await?;
-        let state = self.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let is_open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
         let resolved = (state.find_all_resolved())
             .filter(|at| is_open && at.plus_secs(after_secs) <= self.clock.now());
@@ -128,7 +130,7 @@ impl Engine {
             let is_unchanged = state.seq == checked_seq;
             if is_unchanged { list_closing_events(state, why.clone()) } else { Vec::new() }
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
+        self.incidents.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
         Ok(Outcome::Settled)
     }
 }

@@ -4,7 +4,7 @@
 //! incident never looks resolved in between, even if the server stops there.
 
 use super::routing::find_home;
-use crate::Engine;
+use crate::alerts::Alerts;
 use crate::incidents::listing::Summary;
 use crate::parsing::alert_payload::{Identity, Payload};
 use crate::requests::ids;
@@ -13,7 +13,7 @@ use api::error::ApiError;
 use ledger::model::state::State;
 use ledger::rules::alert::{plan_gap_end, plan_gap_start};
 
-impl Engine {
+impl Alerts {
     /// Compares a notification with what has been recorded of it, and notes whether its group has
     /// unknown alerts. The caller holds the group's lock.
     pub async fn reconcile_notification(
@@ -23,7 +23,7 @@ impl Engine {
         payload: &str,
     ) -> Result<(), ApiError> {
         let Some(payload) = Payload::parse(payload) else { return Ok(()) };
-        let visible = self.list_summaries(session).await?;
+        let visible = self.access.list_summaries(session).await?;
         let involved: Vec<_> = visible.iter().filter(|one| one.alerts.has_group(group)).collect();
         let is_missing = |alert: &Identity| {
             alert.is_firing() && !involved.iter().any(|one| one.alerts.has_firing(alert))
@@ -38,7 +38,7 @@ impl Engine {
         for summary in involved {
             if summary.row.closed.is_none() && summary.alerts.incomplete_groups.contains(group) {
                 let derive = |state: &State| plan_gap_end(state, group);
-                self.record_events(&summary.ledger, &ids::SYSTEM.into(), derive).await?;
+                self.incidents.record_events(&summary.ledger, &ids::SYSTEM.into(), derive).await?;
             }
         }
         Ok(())
@@ -51,6 +51,6 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let Some(home) = home.filter(|home| home.row.closed.is_none()) else { return Ok(()) };
         let derive = |state: &State| plan_gap_start(state, group);
-        self.record_events(&home.ledger, &ids::SYSTEM.into(), derive).await
+        self.incidents.record_events(&home.ledger, &ids::SYSTEM.into(), derive).await
     }
 }

@@ -3,16 +3,17 @@
 //! The departure is recorded first, and decides the move. Every later step can be repeated, so whoever
 //! finds a departure incomplete finishes it: a retry, the next notification, or the server's own loop.
 
-use crate::commands::upload::UploadError;
+use crate::alerts::Alerts;
+use crate::failed;
+use crate::files::upload::UploadError;
 use crate::incidents::alert_facts::is_environment_label;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
-use api::alerts::Alerts;
 use api::caller::{Caller, Limits, Session};
 use api::error::ApiError;
+use api::services::AlertService;
 use evidence::import::paste::{parse_severity, title_alerts};
 use ledger::id::{EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::actor::Actor;
@@ -31,8 +32,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 use store::coordination::Lease;
 
-impl Engine {
-    pub(super) async fn merge(
+impl Alerts {
+    pub(crate) async fn merge(
         &self,
         actor: &Actor,
         source: &LedgerId,
@@ -43,7 +44,7 @@ impl Engine {
             return Err(refuse("could not merge the incidents", why, "Choose another one."));
         }
         let _leases = self.stop_notifications(self.list_groups_of(source)).await?;
-        let (receiving, command_id) = (self.state(target).await?, ids::command());
+        let (receiving, command_id) = (self.incidents.state(target).await?, ids::command());
         let plan = |state: &State| {
             if state.transfers().find_merge() == Some(target) {
                 return Ok(Vec::new());
@@ -57,7 +58,7 @@ impl Engine {
     }
 
     /// Returns the alert's new incident.
-    pub(super) async fn move_out(
+    pub(crate) async fn move_out(
         &self,
         actor: &Actor,
         source: &LedgerId,
@@ -69,7 +70,7 @@ impl Engine {
         let plan = |state: &State| plan_move(state, actor, entry, &new, &opening, now);
         self.record_planned(source, actor, plan).await?;
         self.complete_departures(source).await?;
-        let state = self.state(source).await?;
+        let state = self.incidents.state(source).await?;
         let transfers = state.transfers();
         let departure = state.moments.get(&entry).and_then(|entry| transfers.find_departure(entry));
         departure.map(|departure| departure.to.clone()).ok_or(ApiError::Missing)
@@ -81,7 +82,7 @@ impl Engine {
         &self,
         groups: impl Future<Output = Result<Vec<String>, ApiError>>,
     ) -> Result<Vec<Lease>, ApiError> {
-        let mut leases = vec![self.coordination().lock("moving-alerts").await.map_err(failed)?];
+        let mut leases = vec![self.coordination.lock("moving-alerts").await.map_err(failed)?];
         // A move adds groups, so they are listed only now.
         for group in groups.await? {
             leases.push(self.lock_alert_group(&group).await?);
@@ -90,7 +91,7 @@ impl Engine {
     }
 
     async fn list_groups_of(&self, ledger: &LedgerId) -> Result<Vec<String>, ApiError> {
-        Ok(self.state(ledger).await?.list_alert_groups())
+        Ok(self.incidents.state(ledger).await?.list_alert_groups())
     }
 
     /// Appends the events that `plan` returns for the current state, unless it refuses.
@@ -106,7 +107,7 @@ impl Engine {
             *refusal.lock().unwrap_or_else(PoisonError::into_inner) = planned.clone().err();
             planned.unwrap_or_default()
         };
-        self.record_events(ledger, &actor.id, derive).await?;
+        self.incidents.record_events(ledger, &actor.id, derive).await?;
         let refusal = refusal.into_inner().unwrap_or_else(PoisonError::into_inner);
         refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
     }
@@ -115,9 +116,9 @@ impl Engine {
     /// incident.
     pub(super) async fn complete_departures(&self, source: &LedgerId) -> Result<(), ApiError> {
         let _lease =
-            self.coordination().lock(&format!("departing/{source}")).await.map_err(failed)?;
+            self.coordination.lock(&format!("departing/{source}")).await.map_err(failed)?;
         loop {
-            let state = self.state(source).await?;
+            let state = self.incidents.state(source).await?;
             let Some(departure) = state.transfers().find_incomplete().cloned() else {
                 return Ok(());
             };
@@ -134,7 +135,7 @@ impl Engine {
             }
             drop(state);
             let derive = |state: &State| plan_completion(state, &departure.to);
-            self.record_events(source, &ids::SYSTEM.into(), derive).await?;
+            self.incidents.record_events(source, &ids::SYSTEM.into(), derive).await?;
         }
     }
 
@@ -145,7 +146,7 @@ impl Engine {
         source: &State,
         departure: &Departure,
     ) -> Result<(), ApiError> {
-        let me = self.identify_account(&departure.by).await?;
+        let me = self.access.identify_account(&departure.by).await?;
         let caller = Caller::without_token(me.actor.clone());
         let session = Session { me: Some(me), only: None, zone: None, limits: Limits::None };
         let notifications = self.copy_notifications(from, source, departure).await?;
@@ -153,22 +154,22 @@ impl Engine {
         if let Some(notification) = &own_alert {
             self.open_for_alert(&caller, source, departure, notification).await?;
         }
-        let slug = self.find_slug(&departure.to).await?;
-        let (ledger, state) = self.authorize_incident(&session, &slug).await?;
+        let slug = self.incidents.find_slug(&departure.to).await?;
+        let (ledger, state) = self.access.authorize_incident(&session, &slug).await?;
         let (has_stream, has_alert) =
             (state.stream(&WEBHOOK_STREAM.into()).is_some(), state.alert().is_some());
         drop(state);
         if !has_stream && !source.list_alert_groups().is_empty() {
             let command = Command::Team(TeamCommand::OpenStream(Self::plan_alert_stream()));
-            self.execute(&caller, &ledger, &ids::command(), &command).await?;
+            self.writer.execute(&caller, &ledger, &ids::command(), &command).await?;
         }
         if departure.alert.is_none() {
             for group in source.list_incomplete_groups() {
                 let derive = |state: &State| plan_gap_start(state, &group);
-                self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
+                self.incidents.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
             }
             let derive = |state: &State| plan_return(state, source, departure);
-            self.record_events(&ledger, &caller.actor.id, derive).await?;
+            self.incidents.record_events(&ledger, &caller.actor.id, derive).await?;
         }
         for notification in notifications {
             let stored = self
@@ -188,7 +189,7 @@ impl Engine {
         let now = self.clock.now();
         let derive =
             |state: &State| plan_arrival(state, from, source, departure, &caller.actor, now);
-        self.record_events(&ledger, &caller.actor.id, derive).await?;
+        self.incidents.record_events(&ledger, &caller.actor.id, derive).await?;
         match own_alert.filter(|notification| !has_alert && !notification.is_empty()) {
             Some(notification) => self.start_from_alert(&session, &slug, notification, true).await,
             None => Ok(()),
@@ -234,7 +235,7 @@ impl Engine {
         let incident = source.incident.as_ref().ok_or(ApiError::Missing)?;
         let to_stream =
             |name: String| NewStream { name: name.clone(), source: Some(name), owner: None };
-        let sources = self.list_default_sources().into_iter().map(to_stream);
+        let sources = self.access.list_default_sources().into_iter().map(to_stream);
         let mut labels = incident.labels.clone();
         let (scope, roles) = (source.scope(), self.sources.merge_roles());
         labels.retain(|name, _| is_environment_label(name, &scope) || roles.names_place(name));
@@ -252,12 +253,13 @@ impl Engine {
             solo: false,
             private: source.is_private(),
         };
-        self.open_incident(
-            caller,
-            &departure.command,
-            &Command::Incident(IncidentCommand::Open(new)),
-        )
-        .await?;
+        self.writer
+            .open_incident(
+                caller,
+                &departure.command,
+                &Command::Incident(IncidentCommand::Open(new)),
+            )
+            .await?;
         let members = source.members.iter().filter(|_| source.is_private());
         for (id, member) in
             members.filter(|(id, member)| **id != caller.actor.id && !member.by_link)
@@ -266,7 +268,7 @@ impl Engine {
                 if member.role == Role::Coordinator { Role::Investigator } else { member.role };
             let command =
                 Command::Team(TeamCommand::SetMember { member: id.clone(), role: Some(role) });
-            self.execute(caller, &departure.to, &ids::command(), &command).await?;
+            self.writer.execute(caller, &departure.to, &ids::command(), &command).await?;
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! Finds the previous incident of an alert, with its cause and fix.
 
 use super::measure_offset;
-use crate::Engine;
+use crate::alerts::Alerts;
 use crate::incidents::listing::Summary;
 use api::alerts::KnownFix;
 use api::related::PreviousIncident;
@@ -17,10 +17,10 @@ use std::sync::Arc;
 /// About one line of the overview. The link leads to the rest.
 const MAX_TEXT_CHARS: usize = 140;
 
-impl Engine {
+impl Alerts {
     /// `visible` are the incidents that the viewer may see. One that closed itself has nothing to
     /// teach, so it is chosen only if there is no other.
-    pub(super) async fn find_previous(
+    pub(crate) async fn find_previous(
         &self,
         own: &Summary,
         visible: &[Arc<Summary>],
@@ -35,7 +35,8 @@ impl Engine {
         let (summary, fired) =
             candidates.max_by_key(|(other, fired)| (!other.alerts.is_closed_by_inquest, *fired))?;
         // It may have been deleted or hidden since it was listed.
-        let incident = self.load_incident_through(&summary.ledger, summary.seq).await.ok()?;
+        let incident =
+            self.incidents.load_incident_through(&summary.ledger, summary.seq).await.ok()?;
         let state = incident.lock().await.state.clone();
         if Audience::of(&state) != summary.audience {
             return None;

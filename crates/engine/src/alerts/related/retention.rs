@@ -4,11 +4,13 @@
 //! that were checked, so a person's write always wins, and only one server writes the audit entry.
 
 use super::untouched::is_touched;
+use crate::alerts::Alerts;
 use crate::audit::RETENTION_ACTOR;
+use crate::caches::Derived;
+use crate::failed;
 use crate::incidents::listing::Summary;
 use crate::requests::ids;
 use crate::tasks::Rounds;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::model::webhook::WEBHOOK_LABEL;
 use std::collections::HashSet;
@@ -27,7 +29,7 @@ enum Outcome {
     Changed,
 }
 
-impl Engine {
+impl Alerts {
     /// Deletes each untouched incident once it has been closed for `after`. Runs forever.
     pub(crate) async fn delete_untouched_incidents(self, rounds: Rounds, after: Duration) {
         let after_secs = i64::try_from(after.as_secs()).unwrap_or(i64::MAX);
@@ -35,7 +37,7 @@ impl Engine {
         loop {
             rounds.wait().await;
             let now = self.clock.now();
-            let due = self.0.summaries.select(|summary| {
+            let due = self.summaries.select(|summary| {
                 summary.alerts.is_closed_by_inquest
                     && summary.row.closed.is_some_and(|at| now.secs() - at.secs() >= after_secs)
                     && !kept.contains(&summary.ledger)
@@ -50,7 +52,7 @@ impl Engine {
                     }
                     Ok(Outcome::Kept) => drop(kept.insert(summary.ledger.clone())),
                     Ok(Outcome::Changed) | Err(ApiError::Missing) => {
-                        self.0.summaries.invalidate(&summary.ledger);
+                        self.summaries.forget(&summary.ledger);
                     }
                     Err(_) => {}
                 }
@@ -60,7 +62,7 @@ impl Engine {
             }
             if deleted_count > 0 {
                 // The purge and the sweep go on with whatever could not be erased now.
-                let _ = self.purge_after_deletion(is_all_removed).await;
+                let _ = self.purger.purge_after_deletion(is_all_removed).await;
             }
         }
     }
@@ -69,7 +71,7 @@ impl Engine {
         let ledger = &summary.ledger;
         let rows = self.store.find_ledgers(std::slice::from_ref(ledger)).await.map_err(failed)?;
         let row = rows.first().ok_or(ApiError::Missing)?;
-        let loaded = self.load_incident_through(ledger, row.last_seq).await?;
+        let loaded = self.incidents.load_incident_through(ledger, row.last_seq).await?;
         let state = loaded.lock().await.state.clone();
         let records = read_all(self.store.as_ref(), ledger).await.map_err(failed)?;
         let incident = state.incident.as_ref().ok_or(ApiError::Missing)?;
@@ -82,10 +84,11 @@ impl Engine {
         {
             return Ok(Outcome::Kept);
         }
-        let Some(deletion) = self.delete_rows_at(ledger, &state, &RETENTION_ACTOR.into()).await?
+        let Some(deletion) =
+            self.incidents.delete_rows_at(ledger, &state, &RETENTION_ACTOR.into()).await?
         else {
             return Ok(Outcome::Changed);
         };
-        Ok(Outcome::Deleted { is_evidence_removed: self.finish_deletion(deletion).await })
+        Ok(Outcome::Deleted { is_evidence_removed: self.incidents.finish_deletion(deletion).await })
     }
 }

@@ -8,19 +8,19 @@
 //! Alertmanager repeats a resolved alert in the group's next notifications, which may belong to a new
 //! incident. That incident keeps them whole, but the alert stays on the timeline of its own incident.
 
-use crate::commands::upload::{NewUpload, UploadError, UploadReceipt};
+use crate::alerts::Alerts;
+use crate::failed;
+use crate::files::upload::{NewUpload, UploadError, UploadReceipt};
 use crate::incidents::listing::Summary;
 use crate::parsing::alert_payload::{Identity, Payload, hide_group_key};
-use crate::requests::actors::signed_in;
 use crate::requests::ids;
-use crate::{Engine, failed};
 use api::caller::{Caller, Session};
 use api::error::ApiError;
 use evidence::time::Micros;
 use futures::{StreamExt, stream};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{LedgerId, Slug, StreamKey};
-use ledger::model::actor::{Actor, AuthMethod};
+use ledger::model::actor::AuthMethod;
 use ledger::model::command::{Command, NewStream, TimelineCommand};
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::webhook::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
@@ -76,7 +76,7 @@ impl RoutedIncident {
     }
 }
 
-impl Engine {
+impl Alerts {
     /// The stream that keeps an incident's notifications.
     pub fn plan_alert_stream() -> NewStream {
         NewStream { name: "Alertmanager alerts".to_owned(), source: None, owner: None }
@@ -84,7 +84,7 @@ impl Engine {
 
     /// While this is held, no other notification of the group is processed, and its alerts do not move.
     pub async fn lock_alert_group(&self, group: &str) -> Result<Lease, ApiError> {
-        self.coordination().lock(&format!("alerts/{group}")).await.map_err(failed)
+        self.coordination.lock(&format!("alerts/{group}")).await.map_err(failed)
     }
 
     /// The route of the group itself comes first. The caller holds the group's lock.
@@ -94,7 +94,7 @@ impl Engine {
         group: &str,
         payload: &str,
     ) -> Result<Vec<AlertRoute>, ApiError> {
-        let mut visible = self.list_summaries(session).await?;
+        let mut visible = self.access.list_summaries(session).await?;
         let mut unfinished = visible.clone();
         unfinished.retain(|one| {
             one.alerts.has_group(group) && one.alerts.transfers.find_incomplete().is_some()
@@ -104,7 +104,7 @@ impl Engine {
             self.complete_departures(&summary.ledger).await?;
         }
         if !unfinished.is_empty() {
-            visible = self.list_summaries(session).await?;
+            visible = self.access.list_summaries(session).await?;
         }
         let home = find_home(&visible, group);
         let Some(parsed) = Payload::parse(payload) else {
@@ -117,7 +117,7 @@ impl Engine {
         for route in &mut routes {
             let destination = route.episode.as_ref().map(|episode| &episode.slug);
             let part = route.part.as_deref().unwrap_or(payload);
-            let reduced = self.withhold_redacted_alerts(destination, group, part).await?;
+            let reduced = self.files.withhold_redacted_alerts(destination, group, part).await?;
             route.part = reduced.or(route.part.take());
         }
         Ok(routes)
@@ -142,7 +142,7 @@ impl Engine {
         payload: String,
         earlier_alerts: &BTreeSet<u32>,
     ) -> Result<UploadReceipt, UploadError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
         let mut caller = session.caller()?;
         // A token that follows its alerts to another incident does not make its owner a member there.
         // Nor does it stop delivering when its owner may only read.
@@ -176,7 +176,7 @@ impl Engine {
             zone: String::new(),
         };
         let chunks = stream::iter([Ok(hide_group_key(payload).into_bytes())]).boxed();
-        self.store_upload(caller, ledger, upload, None, chunks, earlier_alerts).await
+        self.files.store_upload(caller, ledger, upload, None, chunks, earlier_alerts).await
     }
 }
 

@@ -7,7 +7,7 @@ use scan::changes::AlertLocation;
 
 /// One of the two scopes must hold the other incident's alert, so a database and its caller list each
 /// other. Two callers of one database do not.
-pub(super) fn shares_scope(
+pub(crate) fn shares_scope(
     own: &IncidentLocation,
     other: &IncidentLocation,
     roles: &Roles,

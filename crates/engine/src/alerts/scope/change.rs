@@ -3,13 +3,13 @@
 //! A running first look has somebody else's access, so it does not scan the new scope. It gives up its
 //! scans and finishes its chart and history. The next first look starts after that.
 
-use crate::Engine;
 use crate::access::source_access::authorize_contributor;
+use crate::alerts::Alerts;
 use crate::alerts::first_look::FirstLook;
-use crate::queries::redacted::reject_redacted_text;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
+use crate::results::redacted::reject_redacted_text;
 use api::caller::Session;
 use api::changes::NAME;
 use api::error::ApiError;
@@ -27,17 +27,17 @@ use std::sync::{Mutex, PoisonError};
 
 const OPERATION: &str = "could not change the scope";
 
-impl Engine {
-    pub(super) async fn record_scope_change(
+impl Alerts {
+    pub(crate) async fn record_scope_change(
         &self,
         session: &Session,
         slug: &Slug,
         mut change: ScopeChange,
     ) -> Result<NextScan, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         self.authorize_scope(actor, &ledger, &state).await?;
-        if !self.has_live_scan_target(&state) {
+        if !self.analyses.has_live_scan_target(&state) {
             let hint = "Add a stream with metrics or logs.";
             return Err(refuse(OPERATION, "the incident has no live source to scan", hint));
         }
@@ -48,7 +48,7 @@ impl Engine {
         let decide = |state: &State| self.decide_scope_change(session, state, &change);
         self.record_unless_refused(&ledger, &actor.id, decide).await?;
 
-        let state = self.state(&ledger).await?;
+        let state = self.incidents.state(&ledger).await?;
         let windows = measure_coverage(&state).windows;
         if state.scope().extent == Extent::Undecided {
             return Ok(NextScan::Nobody);
@@ -57,7 +57,7 @@ impl Engine {
             return Ok(NextScan::Caller(windows));
         }
         if state.is_first_look_superseded() {
-            self.tasks().spawn(
+            self.tasks.spawn(
                 "scope_change",
                 self.clone().scan_after_first_look(
                     actor.clone(),
@@ -97,7 +97,7 @@ impl Engine {
             events.extend(cancel_scans(state, &actor.id));
         }
         if matches!(change, ScopeChange::Edit(edit) if edit.is_remembered) {
-            self.authorize_remembering(session, state)?;
+            self.analyses.authorize_remembering(session, state)?;
             if !scope.is_narrow() {
                 let why = "a search of everything is never remembered";
                 return Err(refuse(OPERATION, why, "Select a namespace or a service."));
@@ -112,19 +112,19 @@ impl Engine {
     async fn scan_after_first_look(self, actor: Actor, ledger: LedgerId, change: u64) {
         let scan = async {
             let has_ended = |state: &State| !state.is_first_look_superseded();
-            let state = self.wait_until(&ledger, &has_ended, pending()).await?;
+            let state = self.incidents.wait_until(&ledger, &has_ended, pending()).await?;
             if state.scope().changed_after != change {
                 return Ok(());
             }
             self.restart_first_look(&actor, ledger.clone(), &state, ScanPeriod::Scanned).await
         };
-        if let Some(Err(error)) = self.tasks().stopping().run_until_cancelled(scan).await {
+        if let Some(Err(error)) = self.tasks.stopping().run_until_cancelled(scan).await {
             tracing::warn!(%ledger, %error, "could not scan a changed scope");
         }
     }
 
-    /// Like [`Self::record_events`], for a decision that the latest state can refuse.
-    pub(super) async fn record_unless_refused(
+    /// Like [`IncidentStore::record_events`], for a decision that the latest state can refuse.
+    pub(crate) async fn record_unless_refused(
         &self,
         ledger: &LedgerId,
         author: &ActorId,
@@ -137,7 +137,7 @@ impl Engine {
                 decision.as_ref().err().cloned();
             decision.unwrap_or_default()
         };
-        self.record_events(ledger, author, derive).await?;
+        self.incidents.record_events(ledger, author, derive).await?;
         last_refusal.into_inner().unwrap_or_else(PoisonError::into_inner).map_or(Ok(()), Err)
     }
 }
@@ -148,19 +148,20 @@ impl FirstLook {
         &self,
         work: impl Future<Output = T>,
     ) -> Option<T> {
-        let Self { engine, ledger, .. } = self;
-        if engine.state(ledger).await.is_ok_and(|state| state.is_first_look_superseded()) {
+        let Self { service, ledger, .. } = self;
+        if service.incidents.state(ledger).await.is_ok_and(|state| state.is_first_look_superseded())
+        {
             return None;
         }
         tokio::select! {
             biased;
-            Ok(_) = engine.wait_until(ledger, &State::is_first_look_superseded, pending()) => None,
+            Ok(_) = service.incidents.wait_until(ledger, &State::is_first_look_superseded, pending()) => None,
             output = work => Some(output),
         }
     }
 }
 
-pub(super) fn require_open(state: &State) -> Result<(), ApiError> {
+pub(crate) fn require_open(state: &State) -> Result<(), ApiError> {
     if state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
         return Err(refuse(OPERATION, "the incident is closed", "Reopen the incident first."));
     }

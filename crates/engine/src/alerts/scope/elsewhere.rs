@@ -3,18 +3,19 @@
 //! A list names other teams' services, so it stays in this server's memory and is never stored.
 
 use crate::alerts::first_look::Skip;
+use crate::caches::{Cache, Caches, Cost, Slot};
 use crate::queries::scope::ScopeLookup;
 use crate::tasks::Tasks;
 use api::scope::{Candidate, Elsewhere};
 use evidence::time::{Micros, Window};
+use futures::FutureExt;
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::state::State;
 use ledger::rules::scope::Extent;
-use moka::Expiry;
-use moka::future::Cache;
 use scan::changes::{Neighbour, measure_coverage};
 use serde_json::json;
-use std::time::{Duration, Instant};
+use std::convert::Infallible;
+use std::time::Duration;
 
 /// The counts for a scanned window no longer change, so open pages need hardly ever read them again.
 const FINAL_RETENTION: Duration = Duration::from_secs(3_600);
@@ -23,7 +24,6 @@ const MIN_RETENTION: Duration = Duration::from_secs(60);
 /// Allows for the incidents that people look at during a storm of alerts.
 const MAX_LISTINGS: u64 = 64;
 
-#[derive(Clone)]
 pub(in crate::alerts) struct Listings(Cache<Key, Result<Listing, String>>);
 
 #[derive(PartialEq, Eq, Hash)]
@@ -41,31 +41,17 @@ struct Listing {
     candidates: Vec<Candidate>,
 }
 
-struct Retention;
-
-impl Expiry<Key, Result<Listing, String>> for Retention {
-    fn expire_after_create(
-        &self,
-        key: &Key,
-        listing: &Result<Listing, String>,
-        _: Instant,
-    ) -> Option<Duration> {
-        let is_counted = |one: &Candidate| one.changed.is_some() && one.alerts.is_some();
-        let is_whole =
-            listing.as_ref().is_ok_and(|listing| listing.candidates.iter().all(is_counted));
-        Some(if is_whole && key.scanned.is_some() { FINAL_RETENTION } else { MIN_RETENTION })
-    }
-}
-
-impl Default for Listings {
-    fn default() -> Self {
-        Self(Cache::builder().max_capacity(MAX_LISTINGS).expire_after(Retention).build())
-    }
+fn choose_retention(key: &Key, listing: &Result<Listing, String>) -> Duration {
+    let is_counted = |one: &Candidate| one.changed.is_some() && one.alerts.is_some();
+    let is_whole = listing.as_ref().is_ok_and(|listing| listing.candidates.iter().all(is_counted));
+    if is_whole && key.scanned.is_some() { FINAL_RETENTION } else { MIN_RETENTION }
 }
 
 impl Listings {
-    pub fn clear(&self) {
-        self.0.invalidate_all();
+    pub fn new(caches: &Caches) -> Self {
+        Self(Cache::new(caches, MAX_LISTINGS, |key, listing| {
+            Cost::ONE.expiring_after(choose_retention(key, listing))
+        }))
     }
 
     /// Returns the shared list, or starts to read it.
@@ -77,15 +63,12 @@ impl Listings {
         lookup: ScopeLookup,
         reader: &ActorId,
     ) -> Elsewhere {
-        let key = Key::new(ledger, state, &lookup);
-        match self.0.get(&key).await {
+        let slot = self.0.slot(Key::new(ledger, state, &lookup));
+        match slot.get().await {
             Some(Ok(Listing { period, candidates })) => Elsewhere::Counted { period, candidates },
             Some(Err(_)) => Elsewhere::Omitted,
             None => {
-                let (cache, reading) = (self.0.clone(), read(lookup, reader.clone()));
-                tasks.spawn("scope_listing", async move {
-                    cache.get_with(key, Box::pin(reading)).await
-                });
+                tasks.spawn("scope_listing", share(slot, lookup, reader.clone()));
                 Elsewhere::Pending
             }
         }
@@ -99,8 +82,8 @@ impl Listings {
         lookup: ScopeLookup,
         reader: &ActorId,
     ) -> Result<Vec<Candidate>, String> {
-        let key = Key::new(ledger, state, &lookup);
-        Ok(self.0.get_with(key, Box::pin(read(lookup, reader.clone()))).await?.candidates)
+        let slot = self.0.slot(Key::new(ledger, state, &lookup));
+        Ok(share(slot, lookup, reader.clone()).await?.candidates)
     }
 }
 
@@ -114,6 +97,16 @@ impl Key {
             scanned: windows.map(|windows| [windows.incident.start, windows.incident.end]),
         }
     }
+}
+
+/// Reads the list unless it is kept or being read. A failure is kept too.
+async fn share(
+    slot: Slot<Key, Result<Listing, String>>,
+    lookup: ScopeLookup,
+    reader: ActorId,
+) -> Result<Listing, String> {
+    let Ok(listing) = slot.get_or_build(read(lookup, reader).map(Ok::<_, Infallible>)).await;
+    listing
 }
 
 async fn read(mut lookup: ScopeLookup, reader: ActorId) -> Result<Listing, String> {

@@ -1,6 +1,6 @@
 //! Reads a file as a table for calculations.
 
-use crate::Engine;
+use super::Calculations;
 use crate::analyses::calculations::LanePermit;
 use crate::files::StoredFile;
 use crate::parsing::scan_blob;
@@ -9,7 +9,7 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::State;
 use numbers::calculation::{CalculationError, InputTable, read_file};
 
-impl Engine {
+impl Calculations {
     pub(crate) async fn read_file_table(
         &self,
         ledger: &LedgerId,
@@ -19,7 +19,7 @@ impl Engine {
     ) -> Result<Result<InputTable, CalculationError>, ApiError> {
         let file = StoredFile::find(state, id)?;
         let (analysis, options) =
-            (self.analyze_file(ledger, state, id).await?, file.build_options(state));
+            (self.files.analyze_file(ledger, state, id).await?, file.build_options(state));
         scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
             let _permit = permit;
             read_file(id, &analysis, blob, &options)

@@ -1,8 +1,7 @@
 //! Reads stored evidence as tables, and fetches the rest of a search that is only a page.
 
 use super::lane::{Lane, LanePermit};
-use super::{FAILED, explain};
-use crate::Engine;
+use super::{Calculations, FAILED, explain};
 use crate::files::StoredFile;
 use crate::parsing::replies::Parsable;
 use crate::parsing::{apply_roles, is_redacted, parse_blob, parse_measurement, raw_of};
@@ -14,7 +13,6 @@ use evidence::query::Query;
 use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::model::actor::Actor;
 use ledger::model::state::{Evidence, State};
 use numbers::calculation::{CalculationError, InputTable, read_response};
 
@@ -44,7 +42,7 @@ fn refuse_input(id: EvidenceId, why: &str) -> ApiError {
     refuse(FAILED, format!("{id} {why}"), "Choose other evidence.")
 }
 
-impl Engine {
+impl Calculations {
     /// The lane in which this evidence may be read.
     pub(super) async fn choose_lane(
         &self,
@@ -55,7 +53,11 @@ impl Engine {
         for &id in ids {
             if Parsable::find(state, id)
                 .is_some_and(|found| found.blob.raw.size_bytes > SMALL_INPUT_BYTES)
-                || self.analyze_file(ledger, state, id).await.is_ok_and(|file| file.input.gzip)
+                || self
+                    .files
+                    .analyze_file(ledger, state, id)
+                    .await
+                    .is_ok_and(|file| file.input.gzip)
             {
                 return Lane::Large;
             }
@@ -86,12 +88,12 @@ impl Engine {
         let record = check_usable(state, id)?;
         let table = match (raw_of(record), record.summary()) {
             (Some(_), Some(summary)) => {
-                let roles = self.find_roles(record);
+                let roles = self.results.find_roles(record);
                 let Parsable { record, blob } =
                     Parsable::find(state, id).ok_or_else(|| unusable("was redacted"))?;
                 let summary = summary.clone();
                 let permit = permit.clone();
-                let payload = match self.load_view(ledger, state, id).await {
+                let payload = match self.results.load_view(ledger, state, id).await {
                     Err(ApiError::Missing) => return Err(unusable("was redacted")),
                     loaded => loaded?,
                 };
@@ -124,7 +126,7 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<Option<RunRequest>, ApiError> {
         const OPERATION: &str = "could not fetch all lines";
-        let run = self.authorize_repeat(state, caller, id, OPERATION).await?;
+        let run = self.queries.authorize_repeat(state, caller, id, OPERATION).await?;
         let page = state.evidence.get(&id).filter(|record| record.is_page());
         let Some((raw, summary)) = page.and_then(|it| raw_of(it).zip(it.summary())) else {
             return Ok(None);

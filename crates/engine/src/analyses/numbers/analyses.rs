@@ -121,8 +121,8 @@ impl Checker<'_> {
             let is_reported = inputs.iter().any(|id| self.state.is_reported(*id, names));
             if is_reported { Typed::All } else { Typed::Nothing }
         };
-        let context = self.engine.open_context(self.ledger, state).uncached();
-        let registry = self.engine.registry();
+        let context = self.service.analyzer.open_context(self.ledger, state).uncached();
+        let registry = self.service.analyzer.registry();
         let mut indexes = Vec::new();
         for analysis in registry.all() {
             let descriptor = analysis.describe();
@@ -140,7 +140,7 @@ impl Checker<'_> {
                 indexes.extend(spawn_blocking(build).await.map_err(crate::failed)?);
             }
         }
-        let files = self.engine.analyze_files(self.ledger, state).await;
+        let files = self.service.files.analyze_files(self.ledger, state).await;
         let typed = find_typed(&files.iter().map(|(id, _)| *id).collect::<Vec<_>>());
         let of_dumps = index_drafts(cited, &list_dump_drafts(state, &files));
         indexes.extend(of_dumps.into_iter().map(|index| Arc::new(index.with_typed(typed))));

@@ -3,6 +3,7 @@
 use super::Checker;
 use super::analyses::Settings;
 use super::points::{self, ResultCache};
+use crate::caches::Caches;
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::replies::Parsable;
 use crate::parsing::{
@@ -49,17 +50,12 @@ pub(crate) struct IndexCache {
 }
 
 impl IndexCache {
-    pub fn new() -> Self {
-        let indexes = ParseCache::with_weigher(CACHE_BYTES, |indexes: &Vec<Arc<Index>>| {
+    pub fn new(caches: &Caches) -> Self {
+        let indexes = ParseCache::with_weigher(caches, CACHE_BYTES, |indexes: &Vec<Arc<Index>>| {
             let bytes = indexes.iter().map(|index| index.size_bytes()).sum::<usize>();
             u32::try_from(bytes + size_of::<Index>()).unwrap_or(u32::MAX)
         });
-        Self { indexes, results: points::build_cache() }
-    }
-
-    pub fn clear(&self) {
-        self.indexes.clear();
-        self.results.invalidate_all();
+        Self { indexes, results: points::build_cache(caches) }
     }
 }
 
@@ -68,9 +64,9 @@ impl Checker<'_> {
         self,
         id: EvidenceId,
         input: Input,
-        build: impl Future<Output = Result<Vec<Arc<Index>>, ApiError>>,
+        build: impl Future<Output = Result<Vec<Arc<Index>>, ApiError>> + Send,
     ) -> Result<Vec<Arc<Index>>, ApiError> {
-        let IndexCache { indexes: cache, .. } = &self.engine.0.indexes;
+        let IndexCache { indexes: cache, .. } = &self.service.memory.indexes;
         cache.get_or_parse(self.ledger, self.state, id, input, build).await
     }
 
@@ -158,9 +154,9 @@ impl Checker<'_> {
     }
 
     async fn index_response(self, id: EvidenceId) -> Result<Index, ApiError> {
-        let Self { engine, ledger, state, .. } = self;
+        let Self { service, ledger, state, .. } = self;
         let Parsable { record, blob } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
-        let stored = StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: service.bodies.as_ref(), ledger, state };
         let payload = result_views::load(&stored, View::find(state, id)).await?;
         // The index is cached, so it takes only the unit that cannot change.
         let unit = state.find_description(id).and_then(MetricDescription::find_unit);
@@ -179,10 +175,10 @@ impl Checker<'_> {
     }
 
     async fn index_file(self, id: EvidenceId, blob: LimitedBlob<'_>) -> Result<Index, ApiError> {
-        let Self { engine, ledger, state, .. } = self;
+        let Self { service, ledger, state, .. } = self;
         let options = StoredFile::find(state, id)?.build_options(state);
-        let analysis = engine.analyze_file(ledger, state, id).await?;
-        scan_blob(engine.bodies.as_ref(), ledger, blob, move |source| {
+        let analysis = service.files.analyze_file(ledger, state, id).await?;
+        scan_blob(service.bodies.as_ref(), ledger, blob, move |source| {
             Index::of_file(id, &analysis, source, &options)
         })
         .await

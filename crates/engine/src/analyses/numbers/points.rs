@@ -3,6 +3,7 @@
 
 use super::passages::{self, Passage};
 use super::{CHECK_MIB, CHECKS, Checker, run_until};
+use crate::caches::{Cache, Caches, Cost};
 use crate::parsing::{check_reads, has_read_all};
 use api::error::ApiError;
 use api::numbers::{Claim, NumberStatus, Reason, TracedNumber};
@@ -11,8 +12,6 @@ use ledger::id::LedgerId;
 use ledger::model::state::State;
 use ledger::post_mortem::{Doubt, DoubtfulNumber, NumberPoints};
 use ledger::text::citations;
-use moka::future::Cache;
-use moka::policy::EvictionPolicy;
 use numbers::checked_numbers::{Support, has_measurements, list_claims};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use tokio::time::Instant;
@@ -30,16 +29,10 @@ pub(super) struct TextKey {
 
 pub(super) type ResultCache = Cache<TextKey, Vec<DoubtfulNumber>>;
 
-pub(super) fn build_cache() -> ResultCache {
-    let weigh = |key: &TextKey, numbers: &Vec<DoubtfulNumber>| {
-        let bytes = size_of::<TextKey>() + key.text.len() + size_of_val(numbers.as_slice());
-        u32::try_from(bytes).unwrap_or(u32::MAX)
-    };
-    Cache::builder()
-        .max_capacity(CACHE_BYTES)
-        .eviction_policy(EvictionPolicy::lru())
-        .weigher(weigh)
-        .build()
+pub(super) fn build_cache(caches: &Caches) -> ResultCache {
+    Cache::new(caches, CACHE_BYTES, |key: &TextKey, numbers: &Vec<DoubtfulNumber>| {
+        Cost::of_bytes(size_of::<TextKey>() + key.text.len() + size_of_val(numbers.as_slice()))
+    })
 }
 
 pub(super) struct ReportCheck<'a> {
@@ -86,24 +79,24 @@ impl<'a> ReportCheck<'a> {
     }
 
     async fn check_passage(&self, claim: Claim) -> Result<Option<Vec<DoubtfulNumber>>, ApiError> {
-        let Checker { engine, ledger, state, .. } = self.checker;
+        let Checker { service, ledger, state, .. } = self.checker;
         let support = Support::of(state, &claim);
         let key = TextKey {
             ledger: ledger.clone(),
             text: claim.text,
             revision: self.compute_revision(&support),
         };
-        let cache = &engine.0.indexes.results;
-        if let Some(numbers) = cache.get(&key).await {
+        let slot = service.memory.indexes.results.slot(key);
+        if let Some(numbers) = slot.get().await {
             return Ok(Some(numbers));
         }
-        if support.evidence.is_empty() || !has_measurements(&key.text) {
+        if support.evidence.is_empty() || !has_measurements(&slot.key().text) {
             return Ok(Some(Vec::new()));
         }
         // The check is a large future, of which each caller would otherwise keep a copy on the stack.
         let checking = async {
             let _permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
-            self.checker.check(&key.text, support).boxed().await
+            self.checker.check(&slot.key().text, support).boxed().await
         };
         let traced = match run_until(self.deadline, checking).await.transpose()? {
             // After a failed read, a missing number may be in the evidence that was not read.
@@ -112,7 +105,7 @@ impl<'a> ReportCheck<'a> {
         };
         let numbers: Vec<_> = traced.iter().filter_map(find_doubt).collect();
         if has_read_all() && traced.iter().all(|number| number.reason != Some(Reason::Unsearched)) {
-            cache.insert(key, numbers.clone()).await;
+            slot.insert(numbers.clone()).await;
         }
         Ok(Some(numbers))
     }

@@ -1,53 +1,17 @@
 //! Adds a playbook's hypotheses, tests and questions to an incident.
 
-use crate::Engine;
-use crate::requests::actors::signed_in;
-use crate::requests::refusal::refuse;
-use api::caller::Session;
-use api::error::ApiError;
-use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
-use ledger::access::authorization::{Act, may};
-use ledger::id::{CommandId, Slug, StreamKey};
-use ledger::model::command::{
-    Command, CommandResult, HypothesisCommand, NewRefuter, QuestionCommand,
-};
+use crate::analyses::Analyses;
+use api::playbooks::{CheckStatus, PlaybookReport};
+use ledger::id::StreamKey;
+use ledger::model::command::{Command, HypothesisCommand, NewRefuter, QuestionCommand};
 use ledger::model::state::State;
 use playbooks::{Playbook, StreamRole, Test};
 
 const MAX_CITATIONS: usize = 12;
 
-impl Engine {
-    /// Files a playbook once per incident: repeating the call returns the same items. The
-    /// hypotheses start untested, and cite the evidence of the key checks that matched.
-    pub(crate) async fn file_playbook(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        playbook: &str,
-        selection: RunSelection,
-    ) -> Result<CommandResult, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let caller = &session.caller()?;
-        let playbook = self.find_playbook(playbook)?;
-        let report = self.evaluate_playbooks(session, slug, Some(&state), selection).await?;
-        let commands = self.build_filing(&state, playbook, &report).ok_or_else(|| {
-            refuse(
-                "could not file the hypothesis",
-                "the incident has no stream to test it",
-                "Add a stream.",
-            )
-        })?;
-        // A repeated call returns the earlier result without deciding again.
-        for command in &commands {
-            may(&state, &caller.actor, Act::Write(command))?;
-        }
-        let command_id = CommandId(format!("playbook-{}-0", playbook.id));
-        let incident = self.load_incident(&ledger).await?;
-        Ok(self.execute_all(caller, &incident, &command_id, &commands, &|_| ()).await?.made)
-    }
-
+impl Analyses {
     /// Returns `None` if the incident has no stream.
-    fn build_filing(
+    pub(crate) fn build_filing(
         &self,
         state: &State,
         playbook: &Playbook,
@@ -89,7 +53,8 @@ impl Engine {
     /// an owner.
     fn find_stream_for(&self, state: &State, role: StreamRole) -> Option<StreamKey> {
         let best = state.streams.iter().min_by_key(|stream| {
-            let source = stream.source.as_ref().and_then(|name| self.find_source(name).ok());
+            let source =
+                stream.source.as_ref().and_then(|name| self.catalog.find_source(name).ok());
             let fits = match (role, &source) {
                 (StreamRole::Metrics, Some(source)) => source.descriptor().has_metrics(),
                 (StreamRole::Logs, Some(source)) => source.descriptor().has_documents(),

@@ -1,77 +1,21 @@
 //! Queues the queries of playbook checks.
 
-use crate::Engine;
+use crate::analyses::Analyses;
 use crate::queries::runs::source_of;
-use crate::requests::actors::signed_in;
 use crate::requests::ids;
-use crate::requests::refusal::refuse;
-use api::caller::{Caller, Session};
+use api::caller::Caller;
 use api::error::ApiError;
-use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
 use ledger::access::authorization::{Act, may};
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::model::actor::Actor;
+use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::command::{Command, ItemCommand};
-use playbooks::{
-    LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries, plan_log_searches,
-};
+use playbooks::{LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_log_searches};
 use std::collections::BTreeSet;
 
-impl Engine {
-    /// Queues one query for each check whose metrics the stream's source has, and searches the
-    /// caller's log streams for the checks that read logs.
-    pub async fn run_playbook_checks(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: &CommandId,
-        request: &RunChecksRequest,
-    ) -> Result<Vec<EvidenceId>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let caller = &session.caller()?;
-        let source = self
-            .open_source(caller, (&ledger, &state), command_id, &request.stream)
-            .await?
-            .in_zone_of(session);
-        let playbooks: Vec<&Playbook> = match request.playbook.as_str() {
-            "" => self.playbooks().iter().collect(),
-            id => vec![self.find_playbook(id)?],
-        };
-        let plan = plan_check_queries(&source, &playbooks, request).await?;
-        let mut queued = Vec::new();
-        for PlannedCheck { check, title, query, .. } in plan.iter().cloned() {
-            let index = queued.len();
-            let evidence = match source.submit_check(&format!("run-{index}"), query, check).await? {
-                RunStarted::InLine { evidence, .. } => evidence,
-                RunStarted::NotSent { reason, .. } => {
-                    let operation = match index {
-                        0 => "could not run the checks".to_owned(),
-                        _ => format!("could run only the first {index} of the checks"),
-                    };
-                    return Err(refuse(operation, reason.what, &reason.todo));
-                }
-            };
-            let rename = Command::Item(ItemCommand::SetTitle { item: evidence.into(), title });
-            let rename_id = ids::derive_command(command_id, &format!("title-{index}"));
-            self.execute(caller, &ledger, &rename_id, &rename).await?;
-            queued.push(evidence);
-        }
-        // Only Kafka's lines are read, so a run of all playbooks on another system skips the logs.
-        let is_relevant = |planned: &&PlannedCheck| {
-            !request.playbook.is_empty() || planned.query.ask.text().contains("kafka")
-        };
-        if let Some(metric_check) = plan.iter().find(is_relevant) {
-            let searching =
-                self.run_log_checks(caller, &ledger, command_id, &playbooks, metric_check);
-            queued.extend(Box::pin(searching).await?);
-        }
-        Ok(queued)
-    }
-
+impl Analyses {
     /// Adds searches to the run of `metric_check`. A source that refuses the actor or the search is
     /// left out, and the check then says that it needs a log.
-    async fn run_log_checks(
+    pub(crate) async fn run_log_checks(
         &self,
         caller: &Caller,
         ledger: &LedgerId,
@@ -80,7 +24,7 @@ impl Engine {
         metric_check: &PlannedCheck,
     ) -> Result<Vec<EvidenceId>, ApiError> {
         // The metric checks may have started solo mode.
-        let state = self.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let person =
             state.find_agent_owner(&caller.actor.id).unwrap_or_else(|| caller.actor.id.clone());
         let works_alone = state
@@ -95,7 +39,8 @@ impl Engine {
             if !works_alone && may(&state, &caller.actor, Act::GetHelp(&stream.key)).is_err() {
                 continue;
             }
-            let opened = self.open_source(caller, (ledger, &state), command_id, &stream.key).await;
+            let opened =
+                self.queries.open_source(caller, (ledger, &state), command_id, &stream.key).await;
             let Ok(source) = opened else { continue };
             if !searched.insert(name) || !self.has_live_logs(name) {
                 continue;
@@ -110,7 +55,7 @@ impl Engine {
                     let rename =
                         Command::Item(ItemCommand::SetTitle { item: evidence.into(), title });
                     let rename_id = ids::derive_command(command_id, &format!("title-{key}"));
-                    self.execute(caller, ledger, &rename_id, &rename).await?;
+                    self.writer.execute(caller, ledger, &rename_id, &rename).await?;
                     queued.push(evidence);
                 }
             }
@@ -119,7 +64,7 @@ impl Engine {
     }
 
     pub(crate) fn has_live_logs(&self, source: &str) -> bool {
-        self.find_source(source).is_ok_and(|logs| {
+        self.catalog.find_source(source).is_ok_and(|logs| {
             logs.descriptor().has_documents() && !logs.recording && !logs.index.is_empty()
         })
     }
@@ -134,12 +79,14 @@ impl Engine {
         playbooks: &[&Playbook],
         metric_check: &PlannedCheck,
     ) -> Result<Vec<PlannedCheck>, ApiError> {
-        let state = self.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let source = source_of(&state, stream)?;
-        let logs = self.find_source(&source)?;
+        let logs = self.catalog.find_source(&source)?;
         let (window, matchers) = (metric_check.query.window, &metric_check.check.matchers);
         let scope = match choose_log_scope(&state, playbooks, matchers) {
-            Some(scope) => self.translate_log_scope(caller, ledger, stream, &scope, window).await?,
+            Some(scope) => {
+                self.queries.translate_log_scope(caller, ledger, stream, &scope, window).await?
+            }
             None => None,
         };
         let roles = self.sources.roles(&source);

@@ -1,20 +1,15 @@
 //! Caches drawings, which are shown even if some of their evidence cannot be read.
 
+use crate::caches::{Cache, Caches, Cost};
 use crate::parsing::{check_reads, has_read_all, note_incomplete, track_reads};
 use api::error::ApiError;
-use moka::future::Cache;
-use moka::policy::EvictionPolicy;
 use std::hash::Hash;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 const LIFETIME: Duration = Duration::from_secs(300);
 
 pub(crate) struct DrawingCache<K, V> {
-    values: Cache<(u64, K), V>,
-    /// How often the cache has been cleared. It retires a drawing that overlapped with a redaction.
-    generation: AtomicU64,
+    values: Cache<K, V>,
 }
 
 /// A drawing that lacks some of its evidence.
@@ -26,19 +21,18 @@ struct Incomplete<V> {
 }
 
 impl<K: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> DrawingCache<K, V> {
-    pub fn new(capacity: u64) -> Self {
-        Self::with_lifetime(capacity, LIFETIME)
+    pub fn new(caches: &Caches, capacity: u64) -> Self {
+        Self::with_lifetime(caches, capacity, LIFETIME)
     }
 
-    pub(crate) fn with_lifetime(capacity: u64, lifetime: Duration) -> Self {
-        let builder = Cache::builder().time_to_live(lifetime).max_capacity(capacity);
-        let values = builder.eviction_policy(EvictionPolicy::lru()).build();
-        Self { values, generation: AtomicU64::new(0) }
+    pub(crate) fn with_lifetime(caches: &Caches, capacity: u64, lifetime: Duration) -> Self {
+        Self {
+            values: Cache::new(caches, capacity, move |_, _| Cost::ONE.expiring_after(lifetime)),
+        }
     }
 
     /// A drawing that was made while evidence could not be read is returned, but not kept.
-    pub(crate) async fn get_or_draw(&self, key: K, draw: impl Future<Output = V>) -> V {
-        let key = (self.generation.load(Ordering::SeqCst), key);
+    pub(crate) async fn get_or_draw(&self, key: K, draw: impl Future<Output = V> + Send) -> V {
         let draw = async {
             if let Err(failure) = check_reads() {
                 return Err(Incomplete { value: draw.await, failure: Some(failure) });
@@ -47,17 +41,12 @@ impl<K: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Dra
                 track_reads(async { (draw.await, has_read_all()) }).await;
             if is_complete { Ok(value) } else { Err(Incomplete { value, failure }) }
         };
-        self.values.try_get_with(key, draw).await.unwrap_or_else(|incomplete| {
-            let Incomplete { value, failure } = Arc::unwrap_or_clone(incomplete);
+        self.values.slot(key).get_or_build(draw).await.unwrap_or_else(|incomplete| {
+            let Incomplete { value, failure } = incomplete;
             // Another task may have drawn it, and has then noted the failure only for itself.
             note_incomplete(failure);
             value
         })
-    }
-
-    pub fn clear(&self) {
-        self.generation.fetch_add(1, Ordering::SeqCst);
-        self.values.invalidate_all();
     }
 }
 
@@ -70,7 +59,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_failure_reaches_every_request_that_waited_for_the_drawing() {
-        let cache = DrawingCache::<u8, u8>::new(1);
+        let cache = DrawingCache::<u8, u8>::new(&Caches::default(), 1);
         let draw = || async {
             tokio::task::yield_now().await;
             let source = io::ErrorKind::PermissionDenied.into();

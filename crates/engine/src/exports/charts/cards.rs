@@ -1,9 +1,10 @@
 //! The overview's charts: the pinned ones, or else those of analyses, the symptom and the
 //! strongest support for the explanation.
 
+use super::Charts;
 use super::cache::DrawingCache;
-use crate::Engine;
 use crate::Registry;
+use crate::caches::Caches;
 use crate::exports::proofs::ProofKey;
 use crate::parsing::{check_reads, hold_memory, is_redacted, raw_of};
 use crate::queries::targets::SourceFacts;
@@ -47,32 +48,28 @@ pub(crate) struct CardCache {
 }
 
 impl CardCache {
-    pub fn new() -> Self {
+    pub fn new(caches: &Caches) -> Self {
         Self {
-            overviews: DrawingCache::new(CACHED_OVERVIEWS),
-            proofs: DrawingCache::with_lifetime(CACHED_PROOFS, PROOF_LIFETIME),
+            overviews: DrawingCache::new(caches, CACHED_OVERVIEWS),
+            proofs: DrawingCache::with_lifetime(caches, CACHED_PROOFS, PROOF_LIFETIME),
         }
-    }
-
-    pub fn clear(&self) {
-        self.overviews.clear();
-        self.proofs.clear();
     }
 }
 
-impl Engine {
+impl Charts {
     pub(crate) async fn load_chart_cards(
         &self,
         ledger: &LedgerId,
         slug: &Slug,
         state: &State,
     ) -> ChartCards {
-        let (registry, context) = (self.registry(), self.open_context(ledger, state));
+        let (registry, context) =
+            (self.analyzer.registry(), self.analyzer.open_context(ledger, state));
         let builder =
-            CardBuilder { engine: self, registry, context: &context, ledger, slug, state };
+            CardBuilder { service: self, registry, context: &context, ledger, slug, state };
         let key = (ledger.clone(), chart_revision(state));
         let mut cards =
-            self.0.cards.overviews.get_or_draw(key, Box::pin(builder.build_all())).await;
+            self.memory.cards.overviews.get_or_draw(key, Box::pin(builder.build_all())).await;
         self.follow_watch(ledger, state, &mut cards.cards).await;
         let ids = cards.cards.iter().map(|card| AnyId::from(card.links.pin.evidence));
         let chips = ids.filter_map(|id| Some((id, chip(state, id)?))).collect();
@@ -81,7 +78,7 @@ impl Engine {
 }
 
 struct CardBuilder<'a> {
-    engine: &'a Engine,
+    service: &'a Charts,
     registry: Registry,
     context: &'a dyn Context,
     ledger: &'a LedgerId,
@@ -132,7 +129,7 @@ impl CardBuilder<'_> {
             }
             let Some(record) = self.state.evidence.get(&id) else { continue };
             let is_input = self.registry.all().iter().any(|analysis| analysis.is_input(record));
-            let title = self.engine.title_card(self.state, record);
+            let title = self.service.title_card(self.state, record);
             let newest = find_newest_run(self.state, id);
             let is_same =
                 |card: &ChartCard| card.title == title || card.links.pin.evidence == newest;
@@ -180,21 +177,21 @@ impl CardBuilder<'_> {
     /// Evidence without a chart gets a card with only its headline.
     async fn draw(&self, record: &Evidence, id: AnyId, pin: &Pin) -> ChartCard {
         let links = ChartLinks::for_item(id, pin.clone());
-        let mut card = ChartCard::new(self.engine.title_card(self.state, record), links);
+        let mut card = ChartCard::new(self.service.title_card(self.state, record), links);
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
             let is_timeless = run.query.ask.is_timeless() || run.query.ask.is_tool_call();
             // Only the last value of a recording cannot be mistaken for the current one. The source
             // of an imported incident may be unknown here.
-            let is_recording = self.engine.sources.find(&run.source).is_some()
-                && !self.engine.sources.is_live_source(&run.source);
+            let is_recording = self.service.sources.find(&run.source).is_some()
+                && !self.service.sources.is_live_source(&run.source);
             let needs_date = run.query.ask.is_instant() || !is_timeless && !is_recording;
             card.as_of = needs_date.then_some(run.query.window.end);
             if !run.query.ask.is_instant() && !run.query.ask.is_tool_call() {
                 card.actions = list_actions(self.state, run.query.window, id);
             }
         }
-        let chart = self.engine.load_chart(self.ledger, self.state, id, false, None).await;
+        let chart = self.service.load_chart(self.ledger, self.state, id, false, None).await;
         if chart.is_ok()
             && self.state.find_alert_chart().map(AnyId::from) == Some(id)
             && let Some(ChartSummary { figure, detail, html }) = self.crop_alert().await
@@ -235,10 +232,10 @@ impl CardBuilder<'_> {
     /// The alert's most complete chart, cropped to its data, with the same headline value as the
     /// overview's alert section.
     async fn crop_alert(&self) -> Option<ChartSummary> {
-        let alert = self.engine.summarize_alert_chart(self.ledger, self.state).await.ok()??;
+        let alert = self.service.summarize_alert_chart(self.ledger, self.state).await.ok()??;
         let data = Window { start: alert.points.first()?.0, end: alert.points.last()?.0 };
         let html =
-            self.engine.load_chart(self.ledger, self.state, alert.evidence?.into(), false, None);
+            self.service.load_chart(self.ledger, self.state, alert.evidence?.into(), false, None);
         let html = html.await.ok()?.crop(data).summarize()?.html;
         let detail = alert.qualify_figure();
         Some(ChartSummary { figure: alert.figure, detail, html })

@@ -1,6 +1,6 @@
 //! Builds an incident's palette from its results, oldest first, so that new ones change no colour.
 
-use crate::Engine;
+use super::Charts;
 use crate::parsing::{ParseCache, parse_evidence, parse_measurement, raw_of};
 use charts::{Palette, distinguishing_names};
 use evidence::reading::Data;
@@ -13,9 +13,9 @@ use store::blobs::BlobStore;
 const MAX_RESULTS: usize = 100;
 const MAX_RESULT_BYTES: u64 = 512 * 1024;
 
-impl Engine {
+impl Charts {
     pub(super) async fn load_palette(&self, ledger: &LedgerId, state: &State) -> Palette {
-        load_palette(self.bodies.as_ref(), ledger, state, &self.0.series_names).await
+        load_palette(self.bodies.as_ref(), ledger, state, &self.memory.series_names).await
     }
 }
 

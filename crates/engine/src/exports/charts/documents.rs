@@ -1,11 +1,11 @@
 //! Charts as documents show them.
 
-use super::build_chart;
 use super::figures::draw_mixed_result;
 use super::markers::{generalize, list_markers};
-use crate::exports::drawing::{ChartRenderer, Size};
+use super::{Charts, build_chart};
+use crate::failed;
 use crate::parsing::StoredEvidence;
-use crate::{Engine, failed};
+use crate::renderer::{ChartRenderer, Size};
 use api::error::ApiError;
 use charts::{Chart, LeadershipLayout, Marker, Palette};
 use kafka_analysis::leadership::load_document_figure;
@@ -14,7 +14,7 @@ use ledger::model::state::State;
 use ledger::proof::{ChartProof, ProofContent};
 use std::sync::Arc;
 
-impl Engine {
+impl Charts {
     pub(super) async fn open_document_charts<'a>(
         &'a self,
         ledger: &'a LedgerId,

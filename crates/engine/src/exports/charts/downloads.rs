@@ -1,11 +1,10 @@
 //! Authorized access to charts and tables.
 
-use super::effect_chart;
 use super::figures::draw_mixed_result;
-use crate::Engine;
-use crate::exports::drawing::{Size, add_title_and_caption};
+use super::{Charts, effect_chart};
 use crate::files::ByteStream;
 use crate::parsing::StoredEvidence;
+use crate::renderer::{Size, add_title_and_caption};
 use api::caller::Session;
 use api::charts::ChartRequest;
 use api::error::ApiError;
@@ -27,7 +26,7 @@ pub(crate) struct Caption {
     pub source: String,
 }
 
-impl Engine {
+impl Charts {
     /// An item's ECharts option as JSON; `Missing` if there is nothing to draw.
     pub async fn chart_option(
         &self,
@@ -36,7 +35,7 @@ impl Engine {
         id: AnyId,
         request: &ChartRequest,
     ) -> Result<String, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         Ok(self.load_requested_chart(&ledger, &state, id, request).await?.to_json())
     }
 
@@ -47,7 +46,7 @@ impl Engine {
         slug: &Slug,
         id: AnyId,
     ) -> Result<String, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let lines = match self.load_chart(&ledger, &state, id, true, None).await {
             Ok(chart) => chart.draw_sparkline(),
             Err(ApiError::Missing) if state.has(id) => None,
@@ -72,7 +71,7 @@ impl Engine {
         id: AnyId,
         request: &ChartRequest,
     ) -> Result<String, ApiError> {
-        let (ledger, state, names) = self.authorize_read(session, slug).await?;
+        let (ledger, state, names) = self.access.authorize_read(session, slug).await?;
         let chart = self.load_requested_chart(&ledger, &state, id, request).await?;
         let caption = request.file.then(|| Caption {
             // A historical view must not show a title that was written later.
@@ -80,14 +79,14 @@ impl Engine {
             source: format!("{id} of {slug}{}, Inquest", describe_source(&state, &names, id)),
         });
         if request.file {
-            self.audit_export(session, slug, &format!("Chart of {id}")).await?;
+            self.audit.record_export(session, slug, &format!("Chart of {id}")).await?;
         }
         if let AnyId::EvidenceId(id) = id
             && request.document
             && !request.alone
         {
             let charts = self.open_document_charts(&ledger, &state, false).await;
-            if let Some(chart) = Box::pin(charts.draw_leadership(&self.0.renderer, id)).await? {
+            if let Some(chart) = Box::pin(charts.draw_leadership(&self.renderer, id)).await? {
                 return Ok(caption_drawing(&chart.svg, "", caption));
             }
         }
@@ -112,9 +111,9 @@ impl Engine {
         id: AnyId,
         is_internal: bool,
     ) -> Result<String, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let charts = self.open_document_charts(&ledger, &state, is_internal).await;
-        Ok(charts.draw(&self.0.renderer, id).await?.to_string())
+        Ok(charts.draw(&self.renderer, id).await?.to_string())
     }
 
     /// Streams the whole table of a piece of evidence; `Missing` if it has none.
@@ -124,9 +123,9 @@ impl Engine {
         slug: &Slug,
         id: EvidenceId,
     ) -> Result<ByteStream, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let file = self.stream_csv(&ledger, &state, id).await?;
-        self.audit_export(session, slug, &format!("Table of {id}")).await?;
+        self.audit.record_export(session, slug, &format!("Table of {id}")).await?;
         Ok(file)
     }
 

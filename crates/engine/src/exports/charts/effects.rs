@@ -5,7 +5,7 @@
 
 use super::{SeriesResult, parse_series_result};
 use crate::parsing::{StoredEvidence, parse_evidence};
-use crate::queries::effects::series_namer;
+use crate::results::effects::series_namer;
 use analysis_base::framework::selection::within;
 use api::error::ApiError;
 use charts::inline::{EffectFigure, EffectRow, FigureOptions, Tone, name_unit};

@@ -4,8 +4,7 @@
 //! the other servers until the next one.
 
 use super::markers::list_markers;
-use super::result_chart;
-use crate::Engine;
+use super::{Charts, result_chart};
 use crate::parsing::parse_blob;
 use crate::queries::shared_reading::SharedReading;
 use api::charts::{ChartCard, ChartLinks};
@@ -35,7 +34,7 @@ struct LiveChart {
     html: String,
 }
 
-impl Engine {
+impl Charts {
     /// Draws a reading of the watch, whose response must still be stored.
     pub(crate) async fn share_live_chart(
         &self,
@@ -51,7 +50,7 @@ impl Engine {
         let unit = state.find_unit(watch.evidence).map(str::to_owned);
         let palette = self.load_palette(ledger, state).await;
         let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
-        let safe = self.load_safe_names(ledger, state).await?;
+        let safe = self.results.load_safe_names(ledger, state).await?;
         let draw = move |bytes: &[u8]| {
             let mut reading =
                 sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
@@ -78,7 +77,7 @@ impl Engine {
     }
 
     fn share_chart(&self, ledger: &LedgerId) -> SharedReading<'_, Option<LiveChart>> {
-        SharedReading::new(self.coordination(), format!("watch-chart/{ledger}"))
+        SharedReading::new(&self.coordination, format!("watch-chart/{ledger}"))
     }
 
     /// Replaces the watched query's stored chart with that of the latest reading. If that reading has

@@ -31,7 +31,7 @@ pub(super) async fn prove_with_view(
     if let Some(proof) = prove_with_input(context, claim, cited).await {
         return Some(proof);
     }
-    let ProofContext { engine, stored, .. } = context;
+    let ProofContext { service, stored, .. } = context;
     let state = stored.state;
     let is_whole = cited.lines.is_empty();
     match View::find(state, cited.id) {
@@ -44,7 +44,8 @@ pub(super) async fn prove_with_view(
             Some(finish(context, claim, payload.prove(&stored, &drafted, cited).await?))
         }
         None if is_whole && state.find_run(cited.id).is_none() => {
-            prove_with_file(&engine.open_context(stored.ledger, state), claim, cited.id).await
+            prove_with_file(&service.analyzer.open_context(stored.ledger, state), claim, cited.id)
+                .await
         }
         _ => None,
     }
@@ -68,8 +69,8 @@ async fn prove_with_input(
 
 /// Asks the analyses that `origin` may come from for a proof of `claim`.
 async fn ask_analyses(context: ProofContext<'_>, origin: &Claim, claim: &Claim) -> Option<Proof> {
-    let ProofContext { engine, stored, .. } = context;
-    let registry = engine.registry();
+    let ProofContext { service, stored, .. } = context;
+    let registry = service.analyzer.registry();
     let analyses = registry.all().iter().map(|analysis| &**analysis);
     let analyses: Vec<&dyn Analysis> =
         analyses.filter(|analysis| analysis.is_source_of(stored.state, origin)).collect();
@@ -77,7 +78,7 @@ async fn ask_analyses(context: ProofContext<'_>, origin: &Claim, claim: &Claim) 
         return None;
     }
     let state = remove_later_evidence(stored.state, claim);
-    let incident = engine.open_context(stored.ledger, &state).uncached();
+    let incident = service.analyzer.open_context(stored.ledger, &state).uncached();
     for analysis in analyses {
         if let Some(proof) = analysis.prove(&incident, claim).await {
             return Some(finish(context, claim, proof));
@@ -89,7 +90,7 @@ async fn ask_analyses(context: ProofContext<'_>, origin: &Claim, claim: &Claim) 
 /// Whether an analysis may give the proof of the claim, or of one piece of its evidence.
 pub(super) fn is_analysis_input(context: ProofContext<'_>, claim: &Claim) -> bool {
     let state = context.stored.state;
-    let registry = context.engine.registry();
+    let registry = context.service.analyzer.registry();
     let is_read =
         |origin: &Claim| registry.all().iter().any(|analysis| analysis.is_source_of(state, origin));
     is_read(claim) || claim.evidence.iter().any(|cited| is_read(&narrow_to(claim, cited)))

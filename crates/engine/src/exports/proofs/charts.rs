@@ -3,7 +3,7 @@
 use super::ProofContext;
 use super::analyses::prove_with_view;
 use crate::exports::charts::{load_figure, prove_effect};
-use crate::exports::drawing::{add_title_and_caption, to_standalone_svg};
+use crate::renderer::{add_title_and_caption, to_standalone_svg};
 use analysis_base::framework::proofs::add_detail;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
@@ -29,7 +29,7 @@ pub(super) async fn prove_with_chart(
     let view = claim.find_view_of(cited.id);
     let title = match view.filter(|view| !view.title.is_empty()) {
         Some(view) => view.title.clone(),
-        None => context.engine.title_proof(state, record, context.options),
+        None => context.service.charts.title_proof(state, record, context.options),
     };
     let mut options = FigureOptions::for_claim(state, &claim.text);
     options.view = view.cloned();
@@ -45,7 +45,7 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let record = state.evidence.get(&id)?;
     let spec = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
-    let title = context.engine.title_proof(state, record, context.options);
+    let title = context.service.charts.title_proof(state, record, context.options);
     options.measure = name_axis(context, record, &title);
     if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
         // The chart of a level has it in its title, and no alert's threshold.
@@ -113,7 +113,7 @@ pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Opti
     let options = present(context, after.evidence, options);
     let mut proof = prove_effect(context.stored, id, &options).await.ok()?;
     let record = state.evidence.get(&proof.evidence)?;
-    proof.title = context.engine.title_proof(state, record, context.options);
+    proof.title = context.service.charts.title_proof(state, record, context.options);
     let measure = name_axis(context, record, &proof.title);
     if !measure.is_empty() {
         add_detail(&mut proof, &measure);
@@ -135,16 +135,16 @@ fn present(context: ProofContext<'_>, id: EvidenceId, mut options: FigureOptions
 
 /// Whoever names a chart does so to spare the reader its query, so only the catalog adds to that name.
 fn name_axis(context: ProofContext<'_>, record: &Evidence, title: &str) -> String {
-    let ProofContext { engine, stored, options, presentation } = context;
+    let ProofContext { service, stored, options, presentation } = context;
     let figure = presentation.and_then(|presentation| presentation.figure.as_ref());
     let caption =
         figure.map(|figure| figure.caption.as_str()).filter(|caption| !caption.is_empty());
     let is_named = caption.or_else(|| find_typed_title(stored.state, record.id)).is_some()
-        || title != engine.title_proof(stored.state, record, options);
+        || title != service.charts.title_proof(stored.state, record, options);
     if presentation.is_some() && is_named {
-        return engine.name_axis_in_words(record, caption.unwrap_or(title));
+        return service.charts.name_axis_in_words(record, caption.unwrap_or(title));
     }
-    engine.name_axis(stored.state, record, title, options)
+    service.charts.name_axis(stored.state, record, title, options)
 }
 
 /// Makes a chart's file stand alone, or drops it if none is needed.

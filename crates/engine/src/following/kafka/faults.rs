@@ -102,7 +102,7 @@ impl AlertFollower {
         sponsor: &ActorId,
         histories: &mut Histories,
     ) -> Result<(), ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let lanes = state.list_lanes_with(histories);
         let Some(kafka) = histories.values_mut().next().map(|first| &mut first.kafka) else {
             return Ok(());

@@ -6,7 +6,7 @@ use crate::following::history::BASELINE_SECS;
 use crate::following::subject::{INTERVAL_SECS, MAX_AGE_SECS, Reading, Subject};
 use crate::parsing::compute;
 use crate::queries::peek::Reader;
-use crate::queries::redacted::SafeNames;
+use crate::results::redacted::SafeNames;
 use api::error::ApiError;
 use api::kafka_readings::PageReading;
 use api::leaders::{CoarseHistory, Leaders};
@@ -167,8 +167,8 @@ impl<'a> Attempt<'a> {
         who: &'a ActorId,
         previous: ClusterReading,
     ) -> Result<Self, ApiError> {
-        let state = follower.host.state(&cluster.ledger).await?;
-        let safe_names = follower.host.load_safe_names(&cluster.ledger, &state).await?;
+        let state = follower.incidents.state(&cluster.ledger).await?;
+        let safe_names = follower.results.load_safe_names(&cluster.ledger, &state).await?;
         let now = follower.clock.now();
         Ok(Self {
             follower,
@@ -322,7 +322,7 @@ impl<'a> Attempt<'a> {
     }
 
     async fn send(&self, query: Query) -> Result<Vec<Series>, String> {
-        let series = self.follower.host.peek_series(self.reader, query.clone()).await;
+        let series = self.follower.queries.peek_series(self.reader, query.clone()).await;
         let series = series.map_err(|why| self.describe_failure(&why))?;
         if !self.safe_names.allows_series(query.ask.text(), &series) {
             return Err(
@@ -339,7 +339,7 @@ impl<'a> Attempt<'a> {
     /// Whole steps within the source's limits, so that readings at different times have the same samples.
     fn plan_steps(&self) -> Result<Steps, ApiError> {
         let max_points =
-            self.follower.host.find_source(self.reader.source)?.max_points.clamp(3, MAX_POINTS);
+            self.follower.catalog.find_source(self.reader.source)?.max_points.clamp(3, MAX_POINTS);
         let source = self.follower.sources.find(self.reader.source).ok_or(ApiError::Missing)?;
         let allowed = source
             .config()

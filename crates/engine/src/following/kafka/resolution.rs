@@ -2,9 +2,11 @@
 
 use super::{MetricStream, Topic, find_onset};
 use crate::following::{AlertFollower, MAX_DELAY_SECS};
+use crate::requests::actors::system_caller;
 use crate::requests::ids;
+use crate::requests::refusal::refuse;
 use api::error::ApiError;
-use api::records::LeadershipQueryForm;
+use api::records::{LeadershipQueryForm, RunStarted};
 use kafka_analysis::leadership;
 use ledger::id::{CommandId, EvidenceId, LedgerId};
 use ledger::model::event::IncidentState;
@@ -38,7 +40,7 @@ impl AlertFollower {
         &self,
         ledger: &LedgerId,
     ) -> Result<(), ApiError> {
-        let state = self.host.state(ledger).await?;
+        let state = self.incidents.state(ledger).await?;
         let Some(LeadershipWork { resolution, stream }) = self.find_leadership_work(&state) else {
             return Ok(());
         };
@@ -47,7 +49,7 @@ impl AlertFollower {
         }
         let delegation = self.find_delegation(&state, &stream.source);
         let sponsor = delegation.and(state.find_rule_sponsor()).unwrap_or(&resolution.by);
-        self.host.authorize_source(sponsor, &stream.source).await?;
+        self.access.authorize_source(sponsor, &stream.source).await?;
         let start = Topic::Leaders.find_start(find_onset(&state), resolution.at);
         let [from, to] = [start, resolution.at].map(|at| {
             delegation.map_or(at, |delegated| at.clamp(delegated.start, delegated.end)).rfc3339()
@@ -63,7 +65,7 @@ impl AlertFollower {
         };
         // With the same ID, a second attempt on a busy source does not repeat the queued queries.
         let command_id = CommandId(format!("leadership-{ledger}-{}", resolution.seq));
-        self.host.query_leadership((ledger, &state), &command_id, &form).await
+        self.query_leadership((ledger, &state), &command_id, &form).await
     }
 }
 
@@ -83,4 +85,23 @@ pub(crate) fn find_final_leadership(state: &State) -> Option<EvidenceId> {
         let run = state.find_analysis_run(*id);
         run.is_some_and(|run| run.analysis == leadership::NAME && run.part.is_empty())
     })
+}
+
+impl AlertFollower {
+    /// Records and queues the queries of the Leadership page in Inquest's own name.
+    async fn query_leadership(
+        &self,
+        incident: (&LedgerId, &State),
+        command_id: &CommandId,
+        form: &LeadershipQueryForm,
+    ) -> Result<(), ApiError> {
+        let caller = system_caller();
+        let source = self.queries.open_source(&caller, incident, command_id, &form.stream).await?;
+        match leadership::run_queries(&source.for_analysis(leadership::NAME), form).await? {
+            RunStarted::InLine { .. } => Ok(()),
+            RunStarted::NotSent { reason, .. } => {
+                Err(refuse("could not store leadership", reason.what, &reason.todo))
+            }
+        }
+    }
 }

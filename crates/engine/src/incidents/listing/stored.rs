@@ -2,9 +2,10 @@
 //! to replay old incidents. Readers fall back to the events for anything that is not saved.
 
 use super::Summary;
+use crate::failed;
+use crate::incidents::IncidentStore;
 use crate::incidents::sweep::track_blobs;
 use crate::tasks::Rounds;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{AnyId, LedgerId};
 use ledger::model::state::State;
@@ -28,7 +29,7 @@ pub(super) type Positions = HashMap<LedgerId, u64>;
 /// Each ledger's last sequence number, and the number of periods to wait before saving it.
 type Countdowns = HashMap<LedgerId, (u64, u64)>;
 
-impl Engine {
+impl IncidentStore {
     /// Saves outdated summaries forever. Each round counts as one [`QUIET_PERIOD`].
     pub(crate) async fn save_summaries(self, rounds: Rounds) {
         let (mut seen, mut saved) = (Countdowns::new(), Positions::new());
@@ -81,23 +82,23 @@ impl Engine {
         // A later event could be a redaction of text that was read before it.
         let summary = Summary::new(row, &state).filter(|summary| summary.seq == row.last_seq);
         let Some(summary) = summary else { return Ok(()) };
-        let summary = serde_json::json!(self.0.summaries.insert(summary));
+        let summary = serde_json::json!(self.summaries.insert(summary));
         let new = NewSummary { seq: state.seq, summary, previews: list_chips(&state), blobs };
         store.save(&row.ledger, &new).await
     }
 
     /// Fills the cache on the first call, and returns the positions of the summaries it found.
-    pub(super) async fn load_saved_summaries(&self) -> Result<&Positions, StoreError> {
+    pub(crate) async fn load_saved_summaries(&self) -> Result<&Positions, StoreError> {
         let load = || async {
             let mut positions = Positions::new();
             if let Some(store) = self.store.summaries(&self.build) {
                 for (ledger, summary) in store.load::<Summary>().await? {
-                    positions.insert(ledger, self.0.summaries.insert(summary).seq);
+                    positions.insert(ledger, self.summaries.insert(summary).seq);
                 }
             }
             Ok::<_, StoreError>(positions)
         };
-        self.0.summaries.loaded.get_or_try_init(load).await
+        self.summaries.loaded.get_or_try_init(load).await
     }
 
     /// Returns the current previews of those items that exist.

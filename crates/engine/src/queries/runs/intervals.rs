@@ -1,7 +1,7 @@
 //! Finds the values of Grafana's `$__interval` and `$__rate_interval`, which depend on how often a source
 //! scrapes.
 
-use crate::Engine;
+use crate::queries::Queries;
 use evidence::import::paste::fill_intervals;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Data;
@@ -33,7 +33,7 @@ pub(super) fn refill_intervals(typed: &str, query: Query, scrape_secs: Option<u3
     Query { ask: spec, ..query }
 }
 
-impl Engine {
+impl Queries {
     pub(super) fn find_configured_interval(&self, source: &str) -> Option<u32> {
         self.sources.list_scrape_intervals().find(|(name, _)| name == source).map(|(_, secs)| secs)
     }
@@ -49,9 +49,9 @@ impl Engine {
         if let Some(secs) = self.find_configured_interval(source) {
             return Some(secs);
         }
-        self.authorize_source(actor, source).await.ok()?;
+        self.access.authorize_source(actor, source).await.ok()?;
         let probe = self.sources.find(source)?.look_up(plan_scrape_probe(query));
-        let reading = self.tasks().timeout(PROBE_TIMEOUT, probe).await.ok().flatten();
+        let reading = self.tasks.timeout(PROBE_TIMEOUT, probe).await.ok().flatten();
         match reading.filter(|reading| reading.reason.is_none()).map(|reading| reading.data) {
             Some(Data::Series { series }) => read_scrape_probe(&series),
             _ => Some(UNMEASURED_SCRAPE_SECS),

@@ -4,7 +4,7 @@
 //! For example, 14 days have 4,032 points at five minutes, and 200 such series fit into 32 MiB. A
 //! query with 1,000 series gets a step of 30 minutes, and its result warns of that step.
 
-use crate::Engine;
+use crate::queries::Queries;
 use api::caller::Caller;
 use api::error::ApiError;
 use api::plan::{DEFAULT_POINTS, Plan, Step, align_window, is_long_range};
@@ -27,7 +27,7 @@ const COUNTED_POINTS: u32 = 30;
 /// If the count takes longer, a hundred times as many points would overload the source.
 const COUNT_TIMEOUT: Duration = Duration::from_secs(5);
 
-impl Engine {
+impl Queries {
     /// Like [`run`](Self::run), whose default step REST and MCP promise.
     pub(in crate::queries) async fn run_from_page(
         &self,
@@ -40,7 +40,7 @@ impl Engine {
         let mut request = self.resolve_request(state, form)?;
         let window = request.query.window;
         if let Some(secs) = request.query.ask.step_secs() {
-            let source = self.find_source(&request.source)?;
+            let source = self.catalog.find_source(&request.source)?;
             let plan = Plan { window, step: Step::Every { secs, chosen, piece_secs: None } };
             if let Plan { window, step: Step::Every { secs, .. } } = plan.keep_peaks(&from, &source)
             {
@@ -54,10 +54,10 @@ impl Engine {
     /// Widens the step as far as the number of series requires. If they cannot be counted, the query
     /// stays as it is, and the source's limits still apply to it.
     pub(super) async fn fit_step(&self, actor: &Actor, source: &str, query: Query) -> Query {
-        let is_allowed = self.authorize_source(&actor.id, source).await.is_ok();
+        let is_allowed = self.access.authorize_source(&actor.id, source).await.is_ok();
         let Some(source) = self.sources.find(source).filter(|_| is_allowed) else { return query };
         let samples = (source.config().policy.max_body_bytes() / SAMPLE_BYTES).min(MAX_SAMPLES);
-        let counted = self.tasks().timeout(COUNT_TIMEOUT, count_series(source, &query)).await;
+        let counted = self.tasks.timeout(COUNT_TIMEOUT, count_series(source, &query)).await;
         let points = match counted {
             Ok(Some(series)) => u32::try_from(samples / series.max(1)).unwrap_or(u32::MAX),
             Ok(None) => return query,

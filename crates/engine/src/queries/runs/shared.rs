@@ -3,8 +3,9 @@
 //! Each incident records its own query and keeps its own copy of the response, so that it can be
 //! redacted, exported and deleted alone. Servers share only where the original is.
 
+use crate::failed;
+use crate::queries::Queries;
 use crate::requests::ids;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::query::{Query, dsl};
 use evidence::reading::Remark;
@@ -53,7 +54,7 @@ impl ScanKey {
     }
 }
 
-impl Engine {
+impl Queries {
     /// Lets other first looks reuse the result of a query, once it is recorded.
     pub(super) async fn share_answer(
         &self,
@@ -63,15 +64,15 @@ impl Engine {
     ) {
         let original = Original { ledger: ledger.clone(), evidence };
         let set = |value: &mut Option<Original>, _: &[ServerId]| *value = Some(original.clone());
-        if let Err(error) = self.coordination().update(&key.0, RETENTION, set).await {
+        if let Err(error) = self.coordination.update(&key.0, RETENTION, set).await {
             tracing::debug!(%error, "could not share the result of a scan");
         }
     }
 
     /// Copies a recent result into `ledger`. `None` if the source has to be asked.
     pub(super) async fn reuse_answer(&self, key: &ScanKey, ledger: &LedgerId) -> Option<Answer> {
-        let original = self.coordination().get::<Option<Original>>(&key.0).await.ok()??;
-        let state = self.state(&original.ledger).await.ok()?;
+        let original = self.coordination.get::<Option<Original>>(&key.0).await.ok()??;
+        let state = self.incidents.state(&original.ledger).await.ok()?;
         // A redaction may have changed the summary.
         if !state.redactions.is_empty() {
             return None;

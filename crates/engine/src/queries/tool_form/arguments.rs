@@ -27,7 +27,7 @@ const LONG_TEXT_NAMES: [&str; 10] = [
 ];
 
 /// `given` is the argument of the call that is being edited.
-pub(super) fn describe_field(parameter: &Parameter, given: Option<&Value>) -> ToolField {
+pub(crate) fn describe_field(parameter: &Parameter, given: Option<&Value>) -> ToolField {
     // An optional argument stays empty, so that the server applies its own default.
     let initial = given.or(parameter.default.as_ref().filter(|_| parameter.is_required));
     let mut field = ToolField::default();
@@ -89,7 +89,7 @@ fn is_long(parameter: &Parameter, value: &str) -> bool {
         || value.chars().count() > MAX_LINE_CHARS
 }
 
-pub(super) fn write_value(parameter: &Parameter, value: &Value) -> String {
+pub(crate) fn write_value(parameter: &Parameter, value: &Value) -> String {
     match (&parameter.kind, value) {
         (_, Value::Null) if parameter.is_required && parameter.is_nullable => String::new(),
         (Kind::Text | Kind::Choice(_), Value::String(text)) => text.clone(),
@@ -99,7 +99,7 @@ pub(super) fn write_value(parameter: &Parameter, value: &Value) -> String {
 
 /// `typed` has the name and text of each field. An empty field is omitted, or is null if the tool
 /// requires the argument and accepts that.
-pub(super) fn parse_arguments<'a>(
+pub(crate) fn parse_arguments<'a>(
     parameters: &[Parameter],
     typed: impl Iterator<Item = (&'a str, &'a str)>,
 ) -> Result<Map<String, Value>, Refusal> {

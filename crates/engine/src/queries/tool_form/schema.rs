@@ -19,7 +19,7 @@ const MAX_FORM_BYTES: usize = 192 * 1024;
 const BYTES_PER_VALUE: usize = 48;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Text,
     Number,
     Integer,
@@ -30,7 +30,7 @@ pub(super) enum Kind {
     Json,
 }
 
-pub(super) struct Parameter {
+pub(crate) struct Parameter {
     pub name: String,
     pub kind: Kind,
     pub is_required: bool,
@@ -88,7 +88,7 @@ fn measure(value: &Value) -> usize {
 }
 
 /// Required parameters come first. Otherwise they keep the schema's order.
-pub(super) fn list_parameters(root: &Value) -> Vec<Parameter> {
+pub(crate) fn list_parameters(root: &Value) -> Vec<Parameter> {
     let object = resolve_reference(root, root).unwrap_or(root);
     let required = object.get("required").and_then(Value::as_array);
     let properties = object.get("properties").and_then(Value::as_object).into_iter().flatten();

@@ -6,7 +6,8 @@ use crate::problem::Problem;
 use analysis_base::log_explorer::QueryWriter;
 use api::changes::{ChangesView, Event, FieldLead, MetricLead, PatternLead, ScanKind, Sentence};
 use api::error::ApiError;
-use api::explore::{Content, Explorer};
+use api::explore::Content;
+use api::services::QueryService;
 use evidence::reading::Line;
 use ledger::id::EvidenceId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +36,7 @@ impl ScanRows {
             if state.is_pending(scan.evidence) {
                 rows.running.insert(scan.evidence);
             }
-            let payload = match engine.load_view(ledger, state, scan.evidence).await {
+            let payload = match engine.results.load_view(ledger, state, scan.evidence).await {
                 Err(ApiError::Missing) => None,
                 loaded => loaded?,
             };
@@ -46,7 +47,8 @@ impl ScanRows {
         let of_fields = view.fields.iter().map(|lead| lead.evidence);
         let results: BTreeSet<EvidenceId> = of_patterns.chain(of_fields).collect();
         for id in results {
-            let exploration = engine.read_exploration(context.session(), slug, state, id).await?;
+            let exploration =
+                engine.queries.read_exploration(context.session(), slug, state, id).await?;
             let result = LogResult {
                 writer: find_query_writer(context, &exploration),
                 citer: Citer::for_rows(state, id),

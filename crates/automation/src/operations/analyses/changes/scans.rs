@@ -3,8 +3,9 @@
 use super::citations::ScanRows;
 use crate::context::{Context, non_empty};
 use crate::problem::Problem;
-use api::analyses::{Analyses, AnalysisResult, Params};
+use api::analyses::{AnalysisResult, Params};
 use api::changes::{ChangesView, NAME, ServicesView};
+use api::services::AnalysisService;
 use engine::hold_memory;
 use ledger::model::state::State;
 use std::time::Duration;
@@ -77,5 +78,9 @@ impl LatestScans {
 
 async fn analyze(context: &Context) -> Result<AnalysisResult, Problem> {
     let Context { slug, state, .. } = context;
-    Ok(context.engine().analyze(context.session(), slug, state, NAME, &Params::default()).await?)
+    Ok(context
+        .engine()
+        .analyses
+        .analyze(context.session(), slug, state, NAME, &Params::default())
+        .await?)
 }

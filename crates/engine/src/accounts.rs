@@ -1,0 +1,41 @@
+//! Signs people in, and administers their accounts.
+
+use crate::access::Access;
+use crate::access::auth::Auth;
+use crate::audit::AuditLog;
+use crate::handle::Handle;
+use crate::incidents::IncidentStore;
+use crate::members::Members;
+use sources::clock::Clock;
+use std::sync::Arc;
+use store::Ledgers;
+use store::coordination::{Coordination, Lease};
+
+pub(crate) mod administration;
+mod audit_page;
+mod disabling;
+mod service;
+pub(crate) mod setup;
+pub(crate) mod sign_in;
+mod sso;
+
+/// Signs people in, and administers their accounts.
+#[derive(Clone)]
+pub struct Accounts {
+    pub store: Arc<dyn Ledgers>,
+    pub auth: Handle<Auth>,
+    pub clock: Clock,
+    pub coordination: Coordination,
+    pub public_url: String,
+    pub demo: bool,
+    pub audit: Handle<AuditLog>,
+    pub incidents: Handle<IncidentStore>,
+    pub access: Handle<Access>,
+    pub members: Handle<Members>,
+    pub memory: Handle<AccountsMemory>,
+}
+
+#[derive(Default)]
+pub struct AccountsMemory {
+    setup_link: tokio::sync::Mutex<Option<Lease>>,
+}
