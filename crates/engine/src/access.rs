@@ -21,6 +21,7 @@ use api::error::ApiError;
 use api::records::{Account, DemoPerson, Me, SourceDescription};
 use auth::ALERT_TOKEN_PREFIX;
 use evidence::import::paste::KnownSource;
+use futures::future::BoxFuture;
 use ledger::access::agents::{SeatRole, find_seat};
 use ledger::access::authorization::{Act, Audience, may};
 use ledger::id::{ActorId, LedgerId, Slug};
@@ -114,25 +115,29 @@ impl Access {
     }
 
     /// Like [`authorize_read`](Self::authorize_read), without loading the names.
-    pub async fn authorize_incident(
-        &self,
-        session: &Session,
-        slug: &Slug,
-    ) -> Result<(LedgerId, Arc<State>), ApiError> {
-        let me = signed_in(session)?;
-        let found = self.store.find_ledger_end(slug).await.map_err(failed)?;
-        let (ledger, seq) = found.ok_or(ApiError::Missing)?;
-        let incident = self.incidents.load_incident_through(&ledger, seq).await?;
-        let state = incident.lock().await.state.clone();
-        // An empty ledger may be about to become a private incident.
-        if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
-            return Err(ApiError::Missing);
-        }
-        let may_read = match session.limits.credential() {
-            Some(credential) => find_seat(&state, &credential.agent, &credential.owner).is_some(),
-            None => may(&state, &me.actor, Act::ReadIncident).is_ok(),
-        };
-        if may_read { Ok((ledger, state)) } else { Err(ApiError::Missing) }
+    pub fn authorize_incident<'a>(
+        &'a self,
+        session: &'a Session,
+        slug: &'a Slug,
+    ) -> BoxFuture<'a, Result<(LedgerId, Arc<State>), ApiError>> {
+        Box::pin(async move {
+            let me = signed_in(session)?;
+            let found = self.store.find_ledger_end(slug).await.map_err(failed)?;
+            let (ledger, seq) = found.ok_or(ApiError::Missing)?;
+            let incident = self.incidents.load_incident_through(&ledger, seq).await?;
+            let state = incident.lock().await.state.clone();
+            // An empty ledger may be about to become a private incident.
+            if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
+                return Err(ApiError::Missing);
+            }
+            let may_read = match session.limits.credential() {
+                Some(credential) => {
+                    find_seat(&state, &credential.agent, &credential.owner).is_some()
+                }
+                None => may(&state, &me.actor, Act::ReadIncident).is_ok(),
+            };
+            if may_read { Ok((ledger, state)) } else { Err(ApiError::Missing) }
+        })
     }
 
     /// Refuses guests and API tokens.

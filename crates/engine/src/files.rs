@@ -28,6 +28,7 @@ use evidence::time::{Micros, read_zone};
 use file_readers::files::readers::{analyze_capture, list_entries};
 use file_readers::files::viewer::FileLayout;
 use file_readers::{FileAnalysis, Options};
+use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::Material;
@@ -145,24 +146,26 @@ impl FilesMemory {
 
 impl Files {
     /// Analyzes a file or pasted text; `Missing` for any other evidence.
-    pub async fn analyze_file(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
+    pub fn analyze_file<'a>(
+        &'a self,
+        ledger: &'a LedgerId,
+        state: &'a State,
         id: EvidenceId,
-    ) -> Result<Arc<FileAnalysis>, ApiError> {
-        let file = StoredFile::find(state, id)?;
-        let corrections = Corrections::find(state, id);
-        let reader = corrections.kind.parse().ok();
-        let captured_at = corrections.captured_at.unwrap_or(file.record.recorded.at);
-        let parse = async {
-            let options = file.build_options(state);
-            scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
-                analyze_capture(reader, blob, &options, captured_at).map(Arc::new)
-            })
-            .await
-        };
-        self.memory.analyses.get_or_parse(ledger, state, id, corrections, parse).await
+    ) -> BoxFuture<'a, Result<Arc<FileAnalysis>, ApiError>> {
+        Box::pin(async move {
+            let file = StoredFile::find(state, id)?;
+            let corrections = Corrections::find(state, id);
+            let reader = corrections.kind.parse().ok();
+            let captured_at = corrections.captured_at.unwrap_or(file.record.recorded.at);
+            let parse = async {
+                let options = file.build_options(state);
+                scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
+                    analyze_capture(reader, blob, &options, captured_at).map(Arc::new)
+                })
+                .await
+            };
+            self.memory.analyses.get_or_parse(ledger, state, id, corrections, parse).await
+        })
     }
 
     /// Analyzes every readable file and pasted text that is not retracted, oldest first.

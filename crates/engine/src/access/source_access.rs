@@ -8,6 +8,7 @@ use crate::requests::ids;
 use crate::requests::refusal::forbid;
 use api::caller::Caller;
 use api::error::ApiError;
+use futures::future::BoxFuture;
 use ledger::access::authorization::{Act, may};
 use ledger::access::solo::plan_taking;
 use ledger::id::{ActorId, StreamKey};
@@ -22,25 +23,27 @@ use ledger::model::state::{EvidenceKind, State};
 impl Access {
     /// Must precede every request to a source on somebody's behalf. Guests and agents have the
     /// access of the account that admitted them.
-    pub(crate) async fn authorize_source(
-        &self,
-        actor: &ActorId,
-        source: &str,
-    ) -> Result<(), ApiError> {
-        let Some(required) = self.catalog.find_source_groups(source) else { return Ok(()) };
-        let sponsor = self.auth.people.find_sponsor(actor).await.map_err(failed)?;
-        let groups = self.auth.list_groups(&sponsor, self.clock.now()).await.map_err(failed)?;
-        // Whoever can use the command line can also read the source's credentials.
-        if sponsor.0 == ids::SYSTEM || shares_group(required, &groups) {
-            return Ok(());
-        }
-        let reason = format!("it is restricted to these groups: {}", required.join(", "));
-        let hint = if sponsor == *actor {
-            "Hand the stream to one of their members, or join a group and sign in again."
-        } else {
-            "Ask one of their members for a new token or invite link."
-        };
-        Err(forbid(format!("could not query {source}"), &reason, hint))
+    pub(crate) fn authorize_source<'a>(
+        &'a self,
+        actor: &'a ActorId,
+        source: &'a str,
+    ) -> BoxFuture<'a, Result<(), ApiError>> {
+        Box::pin(async move {
+            let Some(required) = self.catalog.find_source_groups(source) else { return Ok(()) };
+            let sponsor = self.auth.people.find_sponsor(actor).await.map_err(failed)?;
+            let groups = self.auth.list_groups(&sponsor, self.clock.now()).await.map_err(failed)?;
+            // Whoever can use the command line can also read the source's credentials.
+            if sponsor.0 == ids::SYSTEM || shares_group(required, &groups) {
+                return Ok(());
+            }
+            let reason = format!("it is restricted to these groups: {}", required.join(", "));
+            let hint = if sponsor == *actor {
+                "Hand the stream to one of their members, or join a group and sign in again."
+            } else {
+                "Ask one of their members for a new token or invite link."
+            };
+            Err(forbid(format!("could not query {source}"), &reason, hint))
+        })
     }
 
     /// Whether Inquest may store results of the source in this incident without being asked.

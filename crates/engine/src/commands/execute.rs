@@ -14,6 +14,7 @@ use api::caller::Caller;
 use api::error::ApiError;
 use evidence::secrets::mask;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use ledger::access::authorization::{Act, may};
 use ledger::decide::{
     Decision, decide, decide_system, has_dormant_ruling, object_to_answer, summarize_events,
@@ -74,16 +75,18 @@ impl Writer {
 
     /// Executes all commands in one write, or none. Each sees the changes of those before it.
     /// `amend` adds the server's own events to the write.
-    pub(crate) async fn execute_all(
-        &self,
-        caller: &Caller,
-        incident: &CachedIncident,
-        command_id: &CommandId,
-        commands: &[Command],
-        amend: &(dyn Fn(&mut Vec<Event>) + Sync),
-    ) -> Result<Executed, ApiError> {
-        let write = Write { caller, commands, dependent: &|_| Vec::new(), base: None };
-        self.commit(incident, command_id, write, amend).await
+    pub(crate) fn execute_all<'a>(
+        &'a self,
+        caller: &'a Caller,
+        incident: &'a CachedIncident,
+        command_id: &'a CommandId,
+        commands: &'a [Command],
+        amend: &'a (dyn Fn(&mut Vec<Event>) + Sync),
+    ) -> BoxFuture<'a, Result<Executed, ApiError>> {
+        Box::pin(async move {
+            let write = Write { caller, commands, dependent: &|_| Vec::new(), base: None };
+            self.commit(incident, command_id, write, amend).await
+        })
     }
 
     /// Decides commands without saving them, so that several writes are refused before the first.

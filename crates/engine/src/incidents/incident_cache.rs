@@ -10,6 +10,7 @@ use crate::incidents::alert_drawing::SharedDrawing;
 use crate::incidents::spare_state::SpareState;
 use api::error::ApiError;
 use evidence::time::Micros;
+use futures::future::BoxFuture;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
 use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::{EvidenceKind, Progress, State};
@@ -210,29 +211,36 @@ impl IncidentStore {
 
     /// Like [`load_incident`](Self::load_incident), for a request that has already read the
     /// ledger's last sequence number. Reads the store only if the cache is behind `seq`.
-    pub(crate) async fn load_incident_through(
-        &self,
-        ledger: &LedgerId,
+    pub(crate) fn load_incident_through<'a>(
+        &'a self,
+        ledger: &'a LedgerId,
         seq: u64,
-    ) -> Result<Arc<CachedIncident>, ApiError> {
-        let (incident, fresh) = self.get_or_insert_incident(ledger);
-        let mut folded = incident.lock().await;
-        if folded.state.seq < seq {
-            self.catch_up(&incident, &mut folded).await?;
-        }
-        if fresh {
-            self.end_orphans(ledger, &folded.pending_runs);
-        }
-        drop(folded);
-        self.evict_idle_incidents(ledger);
-        Ok(incident)
+    ) -> BoxFuture<'a, Result<Arc<CachedIncident>, ApiError>> {
+        Box::pin(async move {
+            let (incident, fresh) = self.get_or_insert_incident(ledger);
+            let mut folded = incident.lock().await;
+            if folded.state.seq < seq {
+                self.catch_up(&incident, &mut folded).await?;
+            }
+            if fresh {
+                self.end_orphans(ledger, &folded.pending_runs);
+            }
+            drop(folded);
+            self.evict_idle_incidents(ledger);
+            Ok(incident)
+        })
     }
 
     /// Loads a ledger's current state.
-    pub async fn state(&self, ledger: &LedgerId) -> Result<Arc<State>, ApiError> {
-        let incident = self.load_incident(ledger).await?;
-        let folded = incident.lock().await;
-        Ok(folded.state.clone())
+    pub fn state<'a>(
+        &'a self,
+        ledger: &'a LedgerId,
+    ) -> BoxFuture<'a, Result<Arc<State>, ApiError>> {
+        Box::pin(async move {
+            let incident = self.load_incident(ledger).await?;
+            let folded = incident.lock().await;
+            Ok(folded.state.clone())
+        })
     }
 
     /// Replays the events recorded at or before `at`, always including the first.
@@ -283,26 +291,28 @@ impl IncidentStore {
     }
 
     /// Applies the stored events that are newer than the cached state.
-    pub(crate) async fn catch_up(
-        &self,
-        incident: &CachedIncident,
-        folded: &mut FoldedState,
-    ) -> Result<(), ApiError> {
-        loop {
-            let records = self
-                .store
-                .read_after(&incident.ledger, folded.state.seq, PAGE_SIZE)
-                .await
-                .map_err(failed)?;
-            if self.apply_redactions(incident, folded, &records).await? {
-                continue;
+    pub(crate) fn catch_up<'a>(
+        &'a self,
+        incident: &'a CachedIncident,
+        folded: &'a mut FoldedState,
+    ) -> BoxFuture<'a, Result<(), ApiError>> {
+        Box::pin(async move {
+            loop {
+                let records = self
+                    .store
+                    .read_after(&incident.ledger, folded.state.seq, PAGE_SIZE)
+                    .await
+                    .map_err(failed)?;
+                if self.apply_redactions(incident, folded, &records).await? {
+                    continue;
+                }
+                incident.advance(folded, &records);
+                if records.len() < PAGE_SIZE as usize {
+                    self.update_background_work(&incident.ledger, folded);
+                    return Ok(());
+                }
             }
-            incident.advance(folded, &records);
-            if records.len() < PAGE_SIZE as usize {
-                self.update_background_work(&incident.ledger, folded);
-                return Ok(());
-            }
-        }
+        })
     }
 
     /// Schedules the incident's watch and its next check, and aborts the queries that any server has

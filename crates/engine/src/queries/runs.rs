@@ -22,6 +22,7 @@ use api::plan::{Step, plan_query};
 use api::records::{Offer, RunForm, RunStarted};
 use evidence::import::paste::fill_intervals;
 use evidence::query::{Query, QuerySpec};
+use futures::future::BoxFuture;
 use intervals::{mentions_interval, refill_intervals};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, StreamKey};
@@ -141,134 +142,146 @@ impl Queries {
     }
 
     /// Like [`run`](Self::run), for a query that is already resolved.
-    pub(crate) async fn enqueue(
-        &self,
-        caller: &Caller,
-        (ledger, state): (&LedgerId, &State),
-        command_id: &CommandId,
+    pub(crate) fn enqueue<'a>(
+        &'a self,
+        caller: &'a Caller,
+        (ledger, state): (&'a LedgerId, &'a State),
+        command_id: &'a CommandId,
         request: RunRequest,
-    ) -> Result<RunStarted, ApiError> {
-        let RunRequest { stream, source, mut query, question, then, link, describe, .. } = request;
-        let (rerun_of, original) = (request.rerun_of, request.original);
-        let describe = describe.or_else(|| repeat_check(state, rerun_of?, &query));
-        self.sources.refresh_modes().await;
-        let policy = self
-            .catalog
-            .find_source(&source)?
-            .limits
-            .iter()
-            .map(|(name, value)| format!("{name} {value}"))
-            .collect::<Vec<_>>()
-            .join(", ");
-        let mut command = Command::Evidence(EvidenceCommand::AskQuery {
-            stream: stream.clone(),
-            source: source.clone(),
-            query: query.clone(),
-            policy,
-            question,
-            rerun_of,
-            control_of: request.control_of,
-            expects: request.expects,
-        });
-        // Authorize first, because a policy refusal reveals the source's limits.
-        let takes_stream = !self.access.plan_taking_for(state, caller, &command).is_empty();
-        if takes_stream {
-            self.access.authorize_source(&caller.actor.id, &source).await?;
-        } else {
-            may(state, &caller.actor, Act::Write(&command))?;
-        }
-        if matches!(query.ask, QuerySpec::Esql { .. })
-            && !self.sources.list_unsupported_languages(&source).await.is_empty()
-        {
-            let cause = format!("{source} does not support ES|QL");
-            return Err(refuse(OPERATION, cause, "Use KQL, Lucene or Query DSL."));
-        }
-        let mut scrape_secs = None;
-        if let Some(typed) = &request.typed_promql {
-            if mentions_interval(typed) {
-                scrape_secs =
-                    Box::pin(self.find_scrape_interval(&caller.actor.id, &source, &query)).await;
+    ) -> BoxFuture<'a, Result<RunStarted, ApiError>> {
+        Box::pin(async move {
+            let RunRequest { stream, source, mut query, question, then, link, describe, .. } =
+                request;
+            let (rerun_of, original) = (request.rerun_of, request.original);
+            let describe = describe.or_else(|| repeat_check(state, rerun_of?, &query));
+            self.sources.refresh_modes().await;
+            let policy = self
+                .catalog
+                .find_source(&source)?
+                .limits
+                .iter()
+                .map(|(name, value)| format!("{name} {value}"))
+                .collect::<Vec<_>>()
+                .join(", ");
+            let mut command = Command::Evidence(EvidenceCommand::AskQuery {
+                stream: stream.clone(),
+                source: source.clone(),
+                query: query.clone(),
+                policy,
+                question,
+                rerun_of,
+                control_of: request.control_of,
+                expects: request.expects,
+            });
+            // Authorize first, because a policy refusal reveals the source's limits.
+            let takes_stream = !self.access.plan_taking_for(state, caller, &command).is_empty();
+            if takes_stream {
+                self.access.authorize_source(&caller.actor.id, &source).await?;
+            } else {
+                may(state, &caller.actor, Act::Write(&command))?;
             }
-            query = refill_intervals(typed, query, scrape_secs);
-        }
-        if let Some(not_sent) = self.find_refusal(state, &source, &query).await? {
-            // A query that is not sent takes no stream, and only an owner's attempts are recorded.
-            if !takes_stream {
-                let reason = not_sent.reason.clone();
-                let attempt = Command::Evidence(EvidenceCommand::RecordUnsent {
-                    stream,
-                    source,
-                    query,
-                    reason,
-                    question,
-                });
-                self.writer.execute(caller, ledger, command_id, &attempt).await?;
+            if matches!(query.ask, QuerySpec::Esql { .. })
+                && !self.sources.list_unsupported_languages(&source).await.is_empty()
+            {
+                let cause = format!("{source} does not support ES|QL");
+                return Err(refuse(OPERATION, cause, "Use KQL, Lucene or Query DSL."));
             }
-            let offers = not_sent
-                .offers
-                .into_iter()
-                .map(|offer| Offer { words: offer.words, query: offer.query })
-                .collect();
-            return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
-        }
-        let admission = self.admit_query(&caller.actor, &source)?;
-        if let Some(typed) = request.typed_promql.as_ref().filter(|_| request.may_widen) {
-            query = Box::pin(self.fit_step(&caller.actor, &source, query)).await;
-            query = refill_intervals(typed, query, scrape_secs);
-        }
-        if let Command::Evidence(EvidenceCommand::AskQuery { query: recorded, .. }) = &mut command {
-            recorded.clone_from(&query);
-        }
-        // No list shows a probe.
-        let is_probe = matches!(link, Some(RunLink::ProbeOf(_)));
-        let description = (!is_probe).then(|| self.describe_query(&source, &query.ask)).flatten();
-        let is_simulated = self.sources.find(&source).is_some_and(sources::Source::is_simulated);
-        let incident = self.incidents.load_incident_through(ledger, state.seq).await?;
-        let (service, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
-        // Spawn a task, so that a recorded query starts even if the client disconnects.
-        let task = self.tasks.spawn_drained("query", async move {
-            let claim = service.claim_run(&incident.ledger, &command_id).await?;
-            let add_links = move |events: &mut Vec<Event>| {
-                let Some(&Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) =
-                    events.last()
-                else {
-                    return;
+            let mut scrape_secs = None;
+            if let Some(typed) = &request.typed_promql {
+                if mentions_interval(typed) {
+                    scrape_secs =
+                        Box::pin(self.find_scrape_interval(&caller.actor.id, &source, &query))
+                            .await;
+                }
+                query = refill_intervals(typed, query, scrape_secs);
+            }
+            if let Some(not_sent) = self.find_refusal(state, &source, &query).await? {
+                // A query that is not sent takes no stream, and only an owner's attempts are recorded.
+                if !takes_stream {
+                    let reason = not_sent.reason.clone();
+                    let attempt = Command::Evidence(EvidenceCommand::RecordUnsent {
+                        stream,
+                        source,
+                        query,
+                        reason,
+                        question,
+                    });
+                    self.writer.execute(caller, ledger, command_id, &attempt).await?;
+                }
+                let offers = not_sent
+                    .offers
+                    .into_iter()
+                    .map(|offer| Offer { words: offer.words, query: offer.query })
+                    .collect();
+                return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
+            }
+            let admission = self.admit_query(&caller.actor, &source)?;
+            if let Some(typed) = request.typed_promql.as_ref().filter(|_| request.may_widen) {
+                query = Box::pin(self.fit_step(&caller.actor, &source, query)).await;
+                query = refill_intervals(typed, query, scrape_secs);
+            }
+            if let Command::Evidence(EvidenceCommand::AskQuery { query: recorded, .. }) =
+                &mut command
+            {
+                recorded.clone_from(&query);
+            }
+            // No list shows a probe.
+            let is_probe = matches!(link, Some(RunLink::ProbeOf(_)));
+            let description =
+                (!is_probe).then(|| self.describe_query(&source, &query.ask)).flatten();
+            let is_simulated =
+                self.sources.find(&source).is_some_and(sources::Source::is_simulated);
+            let incident = self.incidents.load_incident_through(ledger, state.seq).await?;
+            let (service, caller, command_id) = (self.clone(), caller.clone(), command_id.clone());
+            // Spawn a task, so that a recorded query starts even if the client disconnects.
+            let task = self.tasks.spawn_drained("query", async move {
+                let claim = service.claim_run(&incident.ledger, &command_id).await?;
+                let add_links = move |events: &mut Vec<Event>| {
+                    let Some(&Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) =
+                        events.last()
+                    else {
+                        return;
+                    };
+                    if let Some(link) = link {
+                        events.insert(
+                            0,
+                            Event::Evidence(EvidenceEvent::QueryLinked { evidence, link }),
+                        );
+                    }
+                    if original.is_some() {
+                        events.push(EvidenceEvent::QueryAdapted { evidence, original }.into());
+                    }
+                    events.extend(describe.as_ref().map(|describe| describe(evidence)));
+                    if description.is_some() {
+                        let description = description.clone();
+                        events
+                            .push(EvidenceEvent::MetricDescribed { evidence, description }.into());
+                    }
+                    if is_simulated {
+                        events
+                            .push(EvidenceEvent::MarkedSimulated { evidence, is_simulated }.into());
+                    }
                 };
-                if let Some(link) = link {
-                    events
-                        .insert(0, Event::Evidence(EvidenceEvent::QueryLinked { evidence, link }));
+                let Executed { made: result, repeated } = service
+                    .writer
+                    .execute_all(&caller, &incident, &command_id, &[command], &add_links)
+                    .await?;
+                let evidence = find_evidence(&result.ids)?;
+                if !repeated {
+                    let request = QueryRequest {
+                        source,
+                        query: query.clone(),
+                        ledger: incident.ledger.clone(),
+                        evidence: evidence.to_string(),
+                        stream,
+                        who: caller.actor.id,
+                    };
+                    service.start(evidence, request, admission, claim, then);
                 }
-                if original.is_some() {
-                    events.push(EvidenceEvent::QueryAdapted { evidence, original }.into());
-                }
-                events.extend(describe.as_ref().map(|describe| describe(evidence)));
-                if description.is_some() {
-                    let description = description.clone();
-                    events.push(EvidenceEvent::MetricDescribed { evidence, description }.into());
-                }
-                if is_simulated {
-                    events.push(EvidenceEvent::MarkedSimulated { evidence, is_simulated }.into());
-                }
-            };
-            let Executed { made: result, repeated } = service
-                .writer
-                .execute_all(&caller, &incident, &command_id, &[command], &add_links)
-                .await?;
-            let evidence = find_evidence(&result.ids)?;
-            if !repeated {
-                let request = QueryRequest {
-                    source,
-                    query: query.clone(),
-                    ledger: incident.ledger.clone(),
-                    evidence: evidence.to_string(),
-                    stream,
-                    who: caller.actor.id,
-                };
-                service.start(evidence, request, admission, claim, then);
-            }
-            Ok(RunStarted::InLine { evidence, query })
-        });
-        task.await.map_err(failed)?
+                Ok(RunStarted::InLine { evidence, query })
+            });
+            task.await.map_err(failed)?
+        })
     }
 
     /// Checks a query against the incident's redactions and its source's policy.
