@@ -19,11 +19,14 @@ const PREBUILT_MARKER: &str = "PREBUILT";
 const ROOT: &str = "../..";
 
 /// What the assets are built from.
-const ASSET_SOURCES: [&str; 8] = [
-    "crates/api/src",
+const ASSET_SOURCES: [&str; 11] = [
+    "crates/service-types/src",
     "crates/evidence/src",
     "app/src",
+    "crates/kafka/src",
     "crates/ledger/src",
+    "crates/report/src",
+    "crates/views/src",
     "crates/safe-html",
     "style",
     "app/web/src",

@@ -65,7 +65,7 @@ pub mod write;
 pub(crate) async fn load_snapshot(
     slug: &ledger::id::Slug,
     at: Option<evidence::time::Micros>,
-) -> Result<::api::backend::IncidentSnapshot, ::api::error::ApiError> {
+) -> Result<services::backend::IncidentSnapshot, service_types::error::ApiError> {
     let (backend, session) = request::request_context().await?;
     backend.incidents.load_snapshot(&session, slug, at).await
 }

@@ -6,8 +6,8 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::parse_cited_lines;
 use crate::ui::toast::render_toasts;
 use ledger::id::AnyId;
-use ledger::view::item_title::item_title;
 use leptos::prelude::*;
+use views::item_title::item_title;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
 /// The dialogs whose title names an item by its ID or kind, and whose form does not quote that item.

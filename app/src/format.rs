@@ -4,7 +4,7 @@
 use evidence::display::{format_duration_with, format_latency};
 use evidence::time::Micros;
 use ledger::model::event::{IncidentState, QueryEnd, Role};
-use ledger::post_mortem::report::{TagTone, tones};
+use report::model::{TagTone, tones};
 
 /// A no-break space, which joins a number and its unit.
 pub const NBSP: char = '\u{a0}';

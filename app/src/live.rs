@@ -13,7 +13,6 @@ pub use deferred::Deferred;
 pub use past::{Log, Move, Past};
 
 use crate::views::Views;
-use api::records::SourceDescription;
 use evidence::time::Micros;
 use futures::channel::oneshot;
 use ledger::id::Slug;
@@ -22,6 +21,7 @@ use ledger::model::state::State;
 use ledger::replay::apply::Touched;
 use leptos::prelude::*;
 use replica::Replica;
+use service_types::records::SourceDescription;
 use std::sync::Arc;
 use std::time::Duration;
 use subscription::Subscription;

@@ -2,11 +2,11 @@
 
 use crate::App;
 use crate::routes::Parts;
-use api::backend::find_cookie;
 use leptos::config::LeptosOptions;
 use leptos::nonce::use_nonce;
 use leptos::prelude::*;
 use leptos_meta::MetaTags;
+use services::backend::find_cookie;
 
 /// The server renders the theme from this cookie, so no script has to run before the first paint.
 const THEME_COOKIE: &str = "theme";

@@ -10,13 +10,13 @@ use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
 use ledger::rules::drafts::Drafts;
-use ledger::view::chip::Chip;
-use ledger::view::header::Header;
-use ledger::view::inbox::{Message, list_current};
-use ledger::view::overview::{HypothesisDetails, Overview};
-use ledger::view::reversal::{Reversals, list_reversals};
-use ledger::view::work::{Work, list_work};
-use ledger::view::{chat, chip, header, overview};
+use views::chip::Chip;
+use views::header::Header;
+use views::inbox::{Message, list_current};
+use views::overview::{HypothesisDetails, Overview};
+use views::reversal::{Reversals, list_reversals};
+use views::work::{Work, list_work};
+use views::{chat, chip, header, overview};
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,
@@ -41,14 +41,14 @@ pub(crate) static VIEWS: Views = Views {
     navigation: Navigation::new,
     messages: list_current,
     work: list_work,
-    verdicts: ledger::view::note_feed::list_verdicts,
+    verdicts: views::note_feed::list_verdicts,
     reversals: list_reversals,
-    finding_uses: ledger::view::finding_uses::list_uses,
+    finding_uses: views::finding_uses::list_uses,
     overview: overview::build_overview,
     hypothesis_details: overview::describe_hypotheses,
     drafts: overview::offer_drafts,
     chat_copy: chat::chat_copy,
-    chart_revision: api::charts::chart_revision,
+    chart_revision: service_types::charts::chart_revision,
     has_alert_card,
     chip: chip::preview_item,
     suggest,

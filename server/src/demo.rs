@@ -15,14 +15,14 @@ pub use replay::{ReplayError, ReplayedBlob, ReplayedIncident, command_id};
 pub use story::{Entry, Place, Script, SyntaxError};
 pub(crate) use tickets::deliver_alert_on_visit;
 
-use api::records::DemoPerson;
+use core_services::auth::NewPerson;
 use engine::Engine;
-use engine::access::auth::NewPerson;
 use evidence::query::Query;
 use evidence::time::Micros;
 use futures::future::try_join_all;
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::model::command::{Command, EvidenceCommand};
+use service_types::records::DemoPerson;
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::{SourceConfig, SourceOptionsMap};
@@ -93,7 +93,7 @@ pub enum DemoError {
     #[error(transparent)]
     Config(#[from] sources::config::ConfigError),
     #[error(transparent)]
-    Auth(#[from] engine::access::auth::AuthError),
+    Auth(#[from] core_services::auth::AuthError),
     /// The blob store failed.
     #[error(transparent)]
     Body(#[from] store::blobs::BlobError),
@@ -105,7 +105,7 @@ pub enum DemoError {
 }
 
 pub fn slug() -> Slug {
-    Slug::from(api::records::DEMO_SLUG)
+    Slug::from(service_types::records::DEMO_SLUG)
 }
 
 /// The ledger ID is fixed so that the hash chain is the same on every machine.

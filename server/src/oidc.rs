@@ -6,10 +6,9 @@
 mod claims;
 mod transport;
 
-use api::sign_in::{SSO_PATH, SsoFailure};
 use claims::{Claims, CustomClaims, CustomIdToken};
+use core_services::auth::ProviderUser;
 use engine::Engine;
-use engine::access::auth::ProviderUser;
 use openidconnect::core::{
     CoreAuthPrompt, CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreGenderClaim,
     CoreProviderMetadata, CoreTokenResponse,
@@ -22,6 +21,7 @@ use openidconnect::{
     UserInfoClaims, UserInfoError,
 };
 use serde::{Deserialize, Serialize};
+use service_types::sign_in::{SSO_PATH, SsoFailure};
 use sources::config::{ConfigError, OidcConfig};
 use std::error::Error;
 use std::sync::Arc;

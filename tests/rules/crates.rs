@@ -22,7 +22,7 @@ fn tree(arguments: &[&str]) -> BTreeSet<String> {
 }
 
 #[test]
-fn evidence_and_ledger_have_no_io_dependencies() {
+fn the_pure_crates_have_no_io_dependencies() {
     // Crates that do I/O, read clocks or make randomness.
     let impure = [
         "tokio",
@@ -44,6 +44,8 @@ fn evidence_and_ledger_have_no_io_dependencies() {
         ("evidence", "--no-default-features"),
         ("ledger", "--all-features"),
         ("ledger-format", "--all-features"),
+        ("kafka", "--all-features"),
+        ("report", "--all-features"),
     ] {
         let found = tree(&["--package", crate_name, features]);
         assert_no_violations(
@@ -64,29 +66,37 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the arrows that leave it in the diagram of ARCHITECTURE.md.
-const LAYERS: [(&str, &[&str]); 22] = [
+const LAYERS: [(&str, &[&str]); 30] = [
     ("chart-script", &[]),
     ("simulator", &[]),
     ("assets", &["chart-script"]),
     ("evidence", &[]),
     ("traps", &["evidence"]),
+    ("claims", &["evidence"]),
+    ("kafka", &["evidence"]),
     ("safe-html", &[]),
     ("ledger", &["evidence", "safe-html"]),
-    ("api", &["ledger"]),
-    ("claims", &["evidence"]),
-    ("charts", &["claims", "ledger"]),
     ("ledger-format", &["ledger"]),
-    ("store", &["ledger-format"]),
-    ("sources", &["store"]),
-    ("file-readers", &["api"]),
-    ("analysis-base", &["charts", "file-readers"]),
-    ("numbers", &["analysis-base"]),
-    ("scan", &["analysis-base"]),
+    ("views", &["ledger"]),
+    ("report", &["views"]),
+    ("service-types", &["kafka", "views"]),
+    ("services", &["report", "service-types"]),
+    ("charts", &["claims", "kafka", "views"]),
+    ("store", &["ledger-format", "views"]),
+    ("sources", &["kafka", "store"]),
+    ("file-readers", &["service-types"]),
+    ("analysis", &["charts", "file-readers"]),
+    ("log-explorer", &["analysis"]),
+    ("recovery", &["analysis"]),
+    ("numbers", &["recovery"]),
+    ("scan", &["log-explorer"]),
     ("kafka-analysis", &["scan"]),
     ("playbooks", &["kafka-analysis"]),
-    ("engine", &["chart-script", "numbers", "playbooks", "sources", "traps"]),
-    ("automation", &["engine"]),
-    ("app", &["api", "charts"]),
+    ("core-services", &["chart-script", "playbooks", "recovery", "services", "sources", "traps"]),
+    ("workflows", &["core-services", "numbers"]),
+    ("engine", &["workflows"]),
+    ("public-api", &["engine"]),
+    ("app", &["charts", "services"]),
 ];
 
 /// Whether arrows lead from one crate to the other.
@@ -143,13 +153,30 @@ fn the_browser_gets_no_heavy_crate() {
 
 /// Clippy does not merge a crate's configuration with that of the workspace.
 #[test]
-fn the_lints_of_the_engine_include_those_of_the_workspace() {
-    let [workspace, engine] = ["clippy.toml", "crates/engine/clippy.toml"]
-        .map(|path| crate::read_text(std::path::Path::new(path)));
+fn the_lints_of_the_services_include_those_of_the_workspace() {
+    let [workspace, core, workflows] =
+        ["clippy.toml", "crates/core-services/clippy.toml", "crates/workflows/clippy.toml"]
+            .map(|path| crate::read_text(std::path::Path::new(path)));
     let missing =
-        workspace.lines().filter(|line| !line.contains("app/src") && !engine.contains(line));
+        workspace.lines().filter(|line| !line.contains("app/src") && !core.contains(line));
     crate::assert_no_violations(
-        "add these to crates/engine/clippy.toml",
+        "add these to crates/core-services/clippy.toml",
         missing.map(str::to_owned).collect(),
     );
+    assert_eq!(core, workflows);
+}
+
+/// A larger crate is slow to check after each edit, and its name no longer says what it holds.
+#[test]
+fn no_crate_but_app_has_over_35_000_lines() {
+    let files = crate::tracked_files();
+    let is_too_large = |name: &&str| {
+        let folder = std::path::Path::new("crates").join(name).join("src");
+        let sources = files.iter().filter(|path| {
+            path.starts_with(&folder) && path.extension().is_some_and(|end| end == "rs")
+        });
+        sources.map(|path| crate::read_text(path).lines().count()).sum::<usize>() > 35_000
+    };
+    let large = LAYERS.iter().map(|layer| layer.0).filter(is_too_large);
+    assert_no_violations("split these crates", large.map(str::to_owned).collect());
 }

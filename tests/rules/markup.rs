@@ -22,15 +22,15 @@ fn only_markup_that_was_escaped_elsewhere_is_trusted() {
         ("crates/charts/src/inline/figure/leadership.rs", 2),
         // These two take the SVG that ECharts has drawn.
         ("crates/charts/src/leadership_chart/plan.rs", 1),
-        ("crates/engine/src/exports/drawing.rs", 1),
-        // The style sheet, and the charts and drawings that arrive as strings.
-        ("crates/ledger/src/post_mortem/html.rs", 3),
-        // The trait `DraftControls` returns strings.
-        ("crates/ledger/src/post_mortem/html/report/editing.rs", 2),
-        // `crates/engine/src/exports/stored_markup.rs` checks a chart that comes from storage.
-        ("crates/ledger/src/proof/html.rs", 2),
+        ("crates/core-services/src/renderer.rs", 1),
         // The trait `Resolver` returns strings.
         ("crates/ledger/src/text/html.rs", 2),
+        // The style sheet, and the charts and drawings that arrive as strings.
+        ("crates/report/src/html.rs", 3),
+        // The trait `DraftControls` returns strings.
+        ("crates/report/src/html/report/editing.rs", 2),
+        // `crates/workflows/src/exports/stored_markup.rs` checks a chart that comes from storage.
+        ("crates/views/src/proof/html.rs", 2),
     ];
     let expected: Vec<&str> =
         callers.into_iter().flat_map(|(file, count)| vec![file; count]).collect();

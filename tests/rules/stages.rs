@@ -6,8 +6,16 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The table that opens the `lib.rs` of each of these crates gives the order of its layers.
-const LAYERED_CRATES: [&str; 7] =
-    ["evidence", "ledger", "file-readers", "analysis-base", "numbers", "scan", "engine"];
+const LAYERED_CRATES: [&str; 8] = [
+    "evidence",
+    "ledger",
+    "file-readers",
+    "analysis",
+    "numbers",
+    "scan",
+    "core-services",
+    "workflows",
+];
 
 const FOLDER: &str = "crates/scan/src/changes";
 /// In order. Any other module in the folder is a driver, which may import them all.

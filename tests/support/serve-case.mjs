@@ -1,4 +1,4 @@
-// Serves one row of the Rust tables in crates/automation/tests/episodes from a real Prometheus, so that its answers can be recorded.
+// Serves one row of the Rust tables in crates/public-api/tests/episodes from a real Prometheus, so that its answers can be recorded.
 //
 // The script reads the row as a line of JSON, prints `{ url, notifications }`, and runs until its input is closed. Times are in seconds.
 

@@ -52,7 +52,7 @@ function varyText(body, host) {
   }));
 }
 
-/** @type {(incident: number) => string} The incident's rows of `events`, hashed as in crates/ledger/src/model/record.rs. */
+/** @type {(incident: number) => string} The incident's rows of `events`, hashed as in crates/ledger-format/src/record.rs. */
 function buildRows(incident) {
   const [ledger, host, domain] = [`incident-${incident}`, nameHost(incident), Buffer.from("inquest ledger record 1")];
   /** @type {Buffer} */

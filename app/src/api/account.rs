@@ -6,12 +6,12 @@ use super::request::{
     clear_cookies, invalid, redirect_locally, request_context, session_cookie, set_zone,
     start_session,
 };
-use api::error::ApiError;
-use api::records::InvitationPreview;
-use api::sign_in::{AccountAccess, SignInMethods};
 use ledger::id::Slug;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::InvitationPreview;
+use service_types::sign_in::{AccountAccess, SignInMethods};
 
 /// Signs in and redirects to `next`.
 #[server(prefix = "/rpc", endpoint = "sign-in")]

@@ -5,12 +5,12 @@
 pub(crate) mod forms;
 
 use super::codec::Text;
-use api::error::ApiError;
 use evidence::time::Window;
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::request::{
@@ -18,13 +18,17 @@ use super::request::{
     request_context,
 };
 #[cfg(feature = "ssr")]
-use api::{actions::MeasurementSteps, batch::Batch, records::EffectForm};
-#[cfg(feature = "ssr")]
 use ledger::id::{AnyId, TimelineEntryId};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{ActionCommand, Command, Original, TimelineCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::{Effect, StatedOutcome};
+#[cfg(feature = "ssr")]
+use service_types::records::EffectForm;
+#[cfg(feature = "ssr")]
+use services::actions::MeasurementSteps;
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 /// Corrects the time of an action. The previous time stays in the history.
 #[server(prefix = "/rpc", endpoint = "correct-action")]

@@ -3,13 +3,13 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
-use api::audit::{AuditFilter, AuditPage};
-use api::error::ApiError;
-use api::records::{Account, AccountChange, SourceStatus};
-use api::storage::StoredIncident;
 use ledger::id::{ActorId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::audit::{AuditFilter, AuditPage};
+use service_types::error::ApiError;
+use service_types::records::{Account, AccountChange, SourceStatus};
+use service_types::storage::StoredIncident;
 
 #[server(prefix = "/rpc", endpoint = "accounts", input = GetUrl, output = Text)]
 pub async fn list_accounts() -> Result<Vec<Account>, ApiError> {

@@ -7,10 +7,10 @@ use super::request::request_context;
 use crate::markup::alert_tokens::{describe_token, draw_steps};
 use crate::markup::fragments::ListedAlertToken;
 use crate::markup::html::Html;
-use api::error::ApiError;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ReceiverSetup {

@@ -13,8 +13,6 @@ use super::request::{
 #[cfg(feature = "ssr")]
 use super::scope::add_scope_lines;
 use crate::markup::fragments::{AlertList, AlertScreen};
-use api::alerts::AlertView;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
@@ -29,6 +27,8 @@ use ledger::rules::episodes::Side;
 use ledger::rules::episodes::{Lane, SetAside};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::alerts::AlertView;
+use service_types::error::ApiError;
 #[cfg(feature = "ssr")]
 use {ledger::id::TimelineEntryId, std::collections::BTreeMap};
 
@@ -134,7 +134,7 @@ pub async fn set_alerts_aside(
         };
         commands.push(Command::Alert(AlertCommand::SetAside { rule, choice }));
     }
-    execute(slug, command_id, api::batch::Batch::from(commands).based_on(base)).await
+    execute(slug, command_id, services::batch::Batch::from(commands).based_on(base)).await
 }
 
 /// What is set aside of a rule now, with the boxes that the user has checked or cleared.
@@ -274,8 +274,8 @@ pub async fn load_alert_screen(
 /// Adds what depends on the viewer's access, and so cannot be part of a shared drawing.
 #[cfg(feature = "ssr")]
 pub(super) async fn adapt_to_viewer(
-    backend: &api::services::Services,
-    session: &api::caller::Session,
+    backend: &services::Services,
+    session: &services::caller::Session,
     slug: &Slug,
     earlier: Option<&ledger::model::state::State>,
     mut screen: AlertScreen,
@@ -295,12 +295,12 @@ pub(super) async fn adapt_to_viewer(
 fn draw_shared(
     slug: &Slug,
     state: &ledger::model::state::State,
-    report: api::alerts::AlertReport,
-    chart: Option<api::alerts::AlertChart>,
-    present: api::alerts::Present,
-) -> api::alerts::AlertDrawing {
+    report: service_types::alerts::AlertReport,
+    chart: Option<service_types::alerts::AlertChart>,
+    present: service_types::alerts::Present,
+) -> services::drawn_alert::AlertDrawing {
     use crate::markup::overview::first_screen::Scene;
-    let api::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
+    let service_types::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
     let scene =
         Scene { slug, state, view, chart, drift, leads, skipped, fix, present: Some(present) };
     std::sync::Arc::new(scene.draw())
@@ -308,12 +308,12 @@ fn draw_shared(
 
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_alert_screen(
-    alerts: &dyn api::services::AlertService,
-    session: &api::caller::Session,
+    alerts: &dyn services::AlertService,
+    session: &services::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,
-    report: api::alerts::AlertReport,
+    report: service_types::alerts::AlertReport,
 ) -> AlertScreen {
     use crate::markup::overview::first_screen::{Scene, is_first_screen};
     let present = read_present(alerts, session, slug, state, at).await;
@@ -323,22 +323,22 @@ pub(super) async fn draw_alert_screen(
         // reason.
         chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
     }
-    let api::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
+    let service_types::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
     Scene { slug, state, view, chart, drift, leads, skipped, fix, present }.draw()
 }
 
 /// A page that shows an earlier time gets no live reading.
 #[cfg(feature = "ssr")]
 pub(super) async fn read_present(
-    alerts: &dyn api::services::AlertService,
-    session: &api::caller::Session,
+    alerts: &dyn services::AlertService,
+    session: &services::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,
-) -> Option<api::alerts::Present> {
+) -> Option<service_types::alerts::Present> {
     match at {
         None => alerts.read_present(session, slug).await.unwrap_or_else(|_| {
-            Some(api::alerts::Present::unknown(
+            Some(service_types::alerts::Present::unknown(
                 state.at,
                 "The server could not read it.".to_owned(),
             ))

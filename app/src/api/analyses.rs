@@ -3,13 +3,13 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::analyses::{AnalysisPage, Params};
-use api::error::ApiError;
-use api::records::{Page, RunStarted};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::analyses::{AnalysisPage, Params};
+use service_types::error::ApiError;
+use service_types::records::{Page, RunStarted};
 
 /// Analyzes the evidence stored as of `at`. A page that follows the incident also gets its reading.
 #[server(name = ReadAnalysis, prefix = "/rpc", endpoint = "analysis", input = GetUrl, output = Text)]
@@ -26,11 +26,11 @@ pub async fn read_analysis(
     let descriptor = descriptor.ok_or(ApiError::Missing)?;
     let mut result = analyses.analyze(&session, &slug, state, &name, &params).await?;
     if at.is_none() {
-        let moment = api::kafka_readings::ReadingTime::choose(&params);
+        let moment = service_types::kafka_readings::ReadingTime::choose(&params);
         result.followed = backend.kafka.follow_page(&session, &slug, &name, moment).await?;
     }
     let ids = result.evidence.iter().map(|id| ledger::id::AnyId::from(*id));
-    let chips = ids.filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
+    let chips = ids.filter_map(|id| Some((id, views::chip::chip(state, id)?))).collect();
     Ok(Page { frame: snapshot.frame, view: AnalysisPage { descriptor, result, chips } })
 }
 
@@ -47,7 +47,8 @@ pub async fn run_analysis(
     #[server(default)] options: Params,
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let request = api::analyses::QueryRequest { stream, from, to, matchers: only, options };
+    let request =
+        service_types::analyses::QueryRequest { stream, from, to, matchers: only, options };
     let analyses = &backend.analyses;
     let runs = analyses.run_analysis_queries(&session, &slug, &command_id, &name, request).await?;
     let refused = runs.iter().find(|run| matches!(run, RunStarted::NotSent { .. }));

@@ -1,10 +1,10 @@
 //! Reads the answer to a question or a test from its form.
 
 use super::request::{invalid, parse_any_ids, pick_or_cite};
-use api::error::ApiError;
 use ledger::id::{AnyId, EvidenceId, QuestionId, Slug};
 use ledger::rules::underlying_evidence;
 use ledger::text::{abridge, citations};
+use service_types::error::ApiError;
 
 /// About three lines. The answer cites the finding, which has the rest.
 const MAX_QUOTED_CHARS: usize = 300;

@@ -2,21 +2,22 @@
 
 use super::codec::Text;
 use crate::markup::changes::lead_link::LeadLink;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{Slug, StreamKey};
-use ledger::view::arrival::Arrival;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use views::arrival::Arrival;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::request_context,
-    api::alerts::FirstLeads,
-    api::changes::{ServiceState, Target},
-    ledger::view::arrival::build_arrival,
-};
+use super::request::request_context;
+#[cfg(feature = "ssr")]
+use service_types::alerts::FirstLeads;
+#[cfg(feature = "ssr")]
+use service_types::changes::{ServiceState, Target};
+#[cfg(feature = "ssr")]
+use views::arrival::build_arrival;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ArrivalData {

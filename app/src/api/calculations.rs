@@ -1,22 +1,18 @@
 //! Endpoints that run SQL over stored evidence.
 
 use super::codec::Text;
-use api::calculations::{Catalog, Statistic};
-use api::error::ApiError;
-use api::records::Page;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::calculations::{Catalog, Statistic};
+use service_types::error::ApiError;
+use service_types::records::Page;
 
 #[cfg(feature = "ssr")]
 use super::request::{non_blank, parse_id, redirect_locally, request_context};
 #[cfg(feature = "ssr")]
 use super::streams::choose_title;
-#[cfg(feature = "ssr")]
-use api::calculations::{Formula, NewCalculation};
-#[cfg(feature = "ssr")]
-use api::records::RunStarted;
 #[cfg(feature = "ssr")]
 use ledger::access::authorization::{Act, may};
 #[cfg(feature = "ssr")]
@@ -25,6 +21,10 @@ use ledger::model::event::Material;
 use ledger::model::refusal::{Refusal, RefusalKind};
 #[cfg(feature = "ssr")]
 use ledger::model::state::{Evidence, EvidenceKind, State};
+#[cfg(feature = "ssr")]
+use service_types::calculations::{Formula, NewCalculation};
+#[cfg(feature = "ssr")]
+use service_types::records::RunStarted;
 #[cfg(feature = "ssr")]
 use std::sync::Arc;
 

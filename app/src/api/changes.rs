@@ -4,29 +4,21 @@
 
 use super::codec::Text;
 use crate::markup::fragments::ScopeLines;
-use api::alerts::AlertChart;
-use api::changes::{ChangesView, NAME, ServicesView};
-use api::error::ApiError;
-use api::records::{Page, SourceDescription};
 use evidence::time::{Micros, Window};
 use ledger::id::{CommandId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::state::{Progress, State};
-use ledger::view::header::Me;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::alerts::AlertChart;
+use service_types::changes::{ChangesView, NAME, ServicesView};
+use service_types::error::ApiError;
+use service_types::records::{Page, SourceDescription};
+use views::header::Me;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, incident_times, invalid, parse_optional_window, request_context};
-#[cfg(feature = "ssr")]
-use api::analyses::{Params, QueryRequest};
-#[cfg(feature = "ssr")]
-use api::batch::Batch;
-#[cfg(feature = "ssr")]
-use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
-#[cfg(feature = "ssr")]
-use api::records::RunStarted;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{
     AlertCommand, Command, EvidenceCommand, QuestionCommand, TeamCommand,
@@ -35,6 +27,14 @@ use ledger::model::command::{
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
 use ledger::model::refusal::{Refusal, RefusalKind};
+#[cfg(feature = "ssr")]
+use service_types::analyses::{Params, QueryRequest};
+#[cfg(feature = "ssr")]
+use service_types::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
+#[cfg(feature = "ssr")]
+use service_types::records::RunStarted;
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ChangesPage {
@@ -86,7 +86,7 @@ impl SharedState {
                         .is_some_and(|request| request.analysis == NAME)
             });
             let [has_logs, has_traces] =
-                ["dsl", api::traces::NAME].map(|key| kind.find_language(key).is_some());
+                ["dsl", service_types::traces::NAME].map(|key| kind.find_language(key).is_some());
             (kind.has_metrics() || has_logs || has_traces).then(|| ScanStream {
                 key: stream.key.clone(),
                 name: stream.name.clone(),

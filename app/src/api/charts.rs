@@ -1,8 +1,6 @@
 //! The overview's charts, and the unit of a chart.
 
 use super::codec::Text;
-use api::charts::ChartCards;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
@@ -11,6 +9,8 @@ use ledger::model::state::State;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::charts::ChartCards;
+use service_types::error::ApiError;
 
 /// What a chart's menu needs to know about the incident.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]

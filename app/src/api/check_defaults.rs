@@ -1,12 +1,12 @@
 //! What the form of the playbook checks starts with.
 
 use super::codec::Text;
-use api::error::ApiError;
 use evidence::time::Window;
 use ledger::id::Slug;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CheckDefaults {

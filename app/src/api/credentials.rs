@@ -3,13 +3,13 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{non_blank, request_context};
-#[cfg(feature = "ssr")]
-use api::credentials::NewCredential;
-use api::credentials::{CredentialInfo, IssuedCredential, MemberAgent};
-use api::error::ApiError;
 use ledger::id::Slug;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+#[cfg(feature = "ssr")]
+use service_types::credentials::NewCredential;
+use service_types::credentials::{CredentialInfo, IssuedCredential, MemberAgent};
+use service_types::error::ApiError;
 
 /// A blank `name` names the agent after its owner.
 #[server(prefix = "/rpc", endpoint = "create-agent-credential")]

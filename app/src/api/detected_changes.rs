@@ -2,28 +2,28 @@
 
 use super::codec::Text;
 use crate::markup::changes::change_lines::name_event;
-use api::changes::{Event, Scan};
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::changes::{Event, Scan};
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::codec::from_json;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
 #[cfg(feature = "ssr")]
-use api::analyses::Params;
-#[cfg(feature = "ssr")]
-use api::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView};
-#[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
 use ledger::rules::{find_key_times, milestone_times};
 #[cfg(feature = "ssr")]
-use ledger::timeline::is_row_cited;
+use service_types::analyses::Params;
+#[cfg(feature = "ssr")]
+use service_types::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView};
+#[cfg(feature = "ssr")]
+use views::timeline_drawing::is_row_cited;
 
 /// A large system deploys all the time, and What changed has the whole list.
 #[cfg(feature = "ssr")]

@@ -1,10 +1,10 @@
 //! Post-mortem edits, follow-ups, fixes, watches and pass summaries. See [`write`](super::write)
 //! for the form conventions.
 
-use api::error::ApiError;
 use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, FollowUpId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, now, parse_due_time, parse_id};

@@ -3,14 +3,14 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::explore::{Exploration, Language};
-use api::records::RunStarted;
 use evidence::time::{Micros, Window};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::explore::{Exploration, Language};
+use service_types::records::RunStarted;
 
 /// Starts a task on the result `of`, or else on the search that the other fields describe.
 #[server(prefix = "/rpc", endpoint = "explore")]
@@ -31,7 +31,7 @@ pub async fn explore(
     #[server(default)] question: String,
     #[server(default)] scoped: bool,
 ) -> Result<RunStarted, ApiError> {
-    use api::explore::{ExploreRequest, LogQuery, LogSearch, Scope};
+    use service_types::explore::{ExploreRequest, LogQuery, LogSearch, Scope};
 
     let (backend, session) = super::request::request_context().await?;
     let (filters, sort) = (parse("the filters", &filters)?, parse("the sort order", &sort)?);
@@ -85,7 +85,7 @@ pub async fn read_scope_offer(slug: Slug, stream: StreamKey) -> Result<ScopeOffe
 /// `None` unless the query is a scan.
 #[cfg(feature = "ssr")]
 fn list_unscoped_windows(query: &evidence::query::Query) -> Option<Vec<Window>> {
-    use api::explore::{Baseline, Task};
+    use service_types::explore::{Baseline, Task};
 
     let annotation = query.ask.annotation().filter(|note| note.get("is_ad_hoc").is_none())?;
     let task = Task::deserialize(annotation.get("task")?).ok()?;

@@ -2,26 +2,33 @@
 //! posting the form that would save it.
 
 use super::codec::Text;
-use api::error::ApiError;
 use ledger::id::{CommandId, Slug};
 use ledger::model::authoring::SectionKey;
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
-use {
-    super::load_snapshot,
-    super::request::{execute, invalid, now, request_context, time_context},
-    evidence::time::Micros,
-    ledger::id::AnyId,
-    ledger::model::authoring::ReportEdit,
-    ledger::model::state::State,
-    ledger::post_mortem::placed_figures::{list_usual_marks, request_figure, resolve_figure},
-    ledger::proof::{Proof, ProofContent},
-    ledger::text::figure::{Figure, LabelledTime, MarkName, parse_lines},
-    std::collections::BTreeSet,
-};
+use super::load_snapshot;
+#[cfg(feature = "ssr")]
+use super::request::{execute, invalid, now, request_context, time_context};
+#[cfg(feature = "ssr")]
+use evidence::time::Micros;
+#[cfg(feature = "ssr")]
+use ledger::id::AnyId;
+#[cfg(feature = "ssr")]
+use ledger::model::authoring::ReportEdit;
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::text::figure::{Figure, LabelledTime, MarkName, parse_lines};
+#[cfg(feature = "ssr")]
+use report::placed_figures::{list_usual_marks, request_figure, resolve_figure};
+#[cfg(feature = "ssr")]
+use std::collections::BTreeSet;
+#[cfg(feature = "ssr")]
+use views::proof::{Proof, ProofContent};
 
 /// More tick boxes than this would be no help. The series that changed come first.
 #[cfg(feature = "ssr")]

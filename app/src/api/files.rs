@@ -3,15 +3,15 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
-use api::error::ApiError;
-use api::files::{FileLinks, FileReport};
-use api::records::{Page, TextFilter, TextPage};
-use api::thread_dumps::DumpComparison;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::files::{FileLinks, FileReport};
+use service_types::records::{Page, TextFilter, TextPage};
+use service_types::thread_dumps::DumpComparison;
 
 #[server(prefix = "/rpc", endpoint = "file-report", input = GetUrl, output = Text)]
 pub async fn read_file_report(
@@ -71,7 +71,7 @@ pub async fn correct_file(
     #[server(default)] zone: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let settings = api::files::FileSettings { kind, taken_at, zone };
+    let settings = service_types::files::FileSettings { kind, taken_at, zone };
     let base = super::request::read_base()?;
     backend.files.correct_file(&session, &slug, command_id, evidence, settings, base).await
 }

@@ -5,29 +5,29 @@
 #[cfg(feature = "ssr")]
 use super::answer::Answer;
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{Observed, Rating, Relation};
-use ledger::view::finding_uses::OtherFinding;
-use ledger::view::hypothesis_board::HypothesisBoard;
-use ledger::view::hypothesis_review::HypothesisReviews;
-use ledger::view::hypothesis_table::HypothesisTable;
-use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::Page;
+use views::finding_uses::OtherFinding;
+use views::hypothesis_board::HypothesisBoard;
+use views::hypothesis_review::HypothesisReviews;
+use views::hypothesis_table::HypothesisTable;
+use views::matrix::Matrix;
 
 #[cfg(feature = "ssr")]
 use super::request::{
     execute, incident_times, invalid, parse_any_ids, parse_id, parse_refuters, request_context,
 };
 #[cfg(feature = "ssr")]
-use api::batch::Batch;
-#[cfg(feature = "ssr")]
 use ledger::model::command::{Command, HypothesisCommand, ItemCommand};
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 /// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
@@ -182,8 +182,9 @@ pub async fn read_reviewed_board(
     slug: Slug,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<(HypothesisBoard, Matrix, HypothesisReviews)>, ApiError> {
-    use ledger::view::hypothesis_review::review_hypotheses;
-    use ledger::view::{hypothesis_board::hypothesis_board, matrix::matrix};
+    use views::hypothesis_board::hypothesis_board;
+    use views::hypothesis_review::review_hypotheses;
+    use views::matrix::matrix;
 
     let (backend, session) = request_context().await?;
     let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
@@ -202,7 +203,7 @@ pub async fn load_hypothesis_table(
 ) -> Result<HypothesisTable, ApiError> {
     let snapshot = super::load_snapshot(&slug, at).await?;
     let me = &snapshot.frame.me.actor.id;
-    Ok(ledger::view::hypothesis_table::hypothesis_table(&snapshot.state, &snapshot.names, me))
+    Ok(views::hypothesis_table::hypothesis_table(&snapshot.state, &snapshot.names, me))
 }
 
 /// The findings that no hypothesis lists, as of `at` or now.
@@ -212,7 +213,7 @@ pub async fn load_other_findings(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Vec<OtherFinding>, ApiError> {
     let state = super::load_snapshot(&slug, at).await?.state;
-    Ok(ledger::view::finding_uses::list_other_findings(&state))
+    Ok(views::finding_uses::list_other_findings(&state))
 }
 
 /// Keeps a hypothesis ruled out, superseded or retracted although `findings` support it, by

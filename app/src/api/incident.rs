@@ -1,9 +1,9 @@
 //! Endpoints for an incident's details and its overview.
 
-use api::error::ApiError;
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, incident_times, parse_event_time};

@@ -1,14 +1,18 @@
 //! The endpoint of the dialog that shows how a scan read its source.
 
 use super::codec::Text;
-use api::changes::Interpretation;
-use api::error::ApiError;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::changes::Interpretation;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
-use {super::request::request_context, api::analyses::Params, api::changes::NAME};
+use super::request::request_context;
+#[cfg(feature = "ssr")]
+use service_types::analyses::Params;
+#[cfg(feature = "ssr")]
+use service_types::changes::NAME;
 
 /// `None` unless the evidence is a finished scan of metrics that recorded it.
 #[server(prefix = "/rpc", endpoint = "interpretation", input = GetUrl, output = Text)]

@@ -1,20 +1,21 @@
 //! The readings with which pages follow an ongoing Kafka incident.
 
 use super::codec::Text;
+#[cfg(feature = "ssr")]
+use super::request::{redirect_locally, request_context};
 use crate::markup::fragments::LeadersCard;
-use api::error::ApiError;
-use api::kafka_readings::{FollowedPage, ReadingTime};
+#[cfg(feature = "ssr")]
+use crate::markup::overview::leadership_card::draw_leaders_card;
+#[cfg(feature = "ssr")]
+use crate::ui::analysis_links::link_stored_reading;
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 #[cfg(feature = "ssr")]
-use {
-    super::request::{redirect_locally, request_context},
-    crate::markup::overview::leadership_card::draw_leaders_card,
-    crate::ui::analysis_links::link_stored_reading,
-    api::kafka_readings::ShownReading,
-};
+use service_types::kafka_readings::ShownReading;
+use service_types::kafka_readings::{FollowedPage, ReadingTime};
 
 #[server(prefix = "/rpc", endpoint = "overview-leaders", input = GetUrl, output = Text)]
 pub async fn load_leaders_card(

@@ -3,12 +3,12 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::{LeadershipPage, LeadershipParams, Page, RunStarted};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::{LeadershipPage, LeadershipParams, Page, RunStarted};
 
 /// The leadership analysis as of `at`, before the page restates its tables for the chart.
 #[server(name = ReadLeadership, prefix = "/rpc", endpoint = "leadership", input = GetUrl, output = Text)]
@@ -43,7 +43,15 @@ pub async fn take_leadership(
             &session,
             &slug,
             command_id,
-            api::records::LeadershipQueryForm { stream, what, topics, group, only, from, to },
+            service_types::records::LeadershipQueryForm {
+                stream,
+                what,
+                topics,
+                group,
+                only,
+                from,
+                to,
+            },
         )
         .await
 }

@@ -1,13 +1,13 @@
 //! Endpoints that check numbers against evidence.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::numbers::{Claim, TracedNumber};
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::post_mortem::NumberPoints;
 use leptos::prelude::*;
+use report::NumberPoints;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::numbers::{Claim, TracedNumber};
 
 #[cfg(feature = "ssr")]
 use super::request::request_context;

@@ -5,19 +5,19 @@ use super::codec::Text;
 use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
 #[cfg(feature = "ssr")]
 use crate::markup::overview::leadership_card::draw_leaders_card;
-use api::charts::ChartCards;
-use api::error::ApiError;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{FindingId, HypothesisId, Slug};
 use ledger::model::event::Pin;
 use ledger::rules::drafts::Drafts;
-use ledger::view::overview::{HypothesisDetails, Overview};
-use ledger::view::reversal::Reversals;
-use ledger::view::work::Work;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::charts::ChartCards;
+use service_types::error::ApiError;
+use service_types::records::Page;
+use views::overview::{HypothesisDetails, Overview};
+use views::reversal::Reversals;
+use views::work::Work;
 
 /// Stands for the origin of links, which only the browser knows. It is a Unicode noncharacter.
 pub(crate) const ORIGIN_PLACEHOLDER: &str = "\u{fdd0}";
@@ -64,7 +64,7 @@ pub(crate) async fn load_overview_screen(
     let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let (backend, session, slug) = (backend.as_ref(), &session, &slug);
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
-    let overview = ledger::view::overview::build_overview(state, &snapshot.names, viewer, notes);
+    let overview = views::overview::build_overview(state, &snapshot.names, viewer, notes);
     let draw_charts = async {
         let leaders = draw_leaders_card(backend, session, slug, state, at).await;
         // The lanes replace every chart that nobody has pinned or watches, and those are slow to draw.
@@ -88,21 +88,21 @@ pub(crate) async fn load_overview_screen(
         related: related.unwrap_or_default(),
         alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
-        chat_text: ledger::view::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
-        drafts: ledger::view::overview::offer_drafts(state),
-        verdicts: ledger::view::note_feed::list_verdicts(state, notes),
-        reversals: ledger::view::reversal::list_reversals(state, &snapshot.names, viewer, notes),
-        work: ledger::view::work::list_work(state, &snapshot.names),
+        chat_text: views::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
+        drafts: views::overview::offer_drafts(state),
+        verdicts: views::note_feed::list_verdicts(state, notes),
+        reversals: views::reversal::list_reversals(state, &snapshot.names, viewer, notes),
+        work: views::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
-        hypothesis_details: ledger::view::overview::describe_hypotheses(state),
+        hypothesis_details: views::overview::describe_hypotheses(state),
     };
     Ok(Page { frame: snapshot.frame, view })
 }
 
 #[cfg(feature = "ssr")]
 async fn load_alert(
-    backend: &api::services::Services,
-    session: &api::caller::Session,
+    backend: &services::Services,
+    session: &services::caller::Session,
     slug: &Slug,
     state: &ledger::model::state::State,
     at: Option<Micros>,

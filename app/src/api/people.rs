@@ -3,10 +3,6 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{execute, invalid, request_context};
-use api::error::ApiError;
-#[cfg(feature = "ssr")]
-use api::records::{AgentRole, NewToken, TokenScope};
-use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, Slug};
 use ledger::model::command::CommandResult;
@@ -15,6 +11,10 @@ use ledger::model::command::{Command, IncidentCommand};
 use ledger::model::event::Role;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+#[cfg(feature = "ssr")]
+use service_types::records::{AgentRole, NewToken, TokenScope};
+use service_types::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 
 #[server(prefix = "/rpc", endpoint = "people", input = GetUrl, output = Text)]
 pub async fn read_people(

@@ -1,19 +1,19 @@
 //! Endpoints of the playbook checks.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::playbooks::PlaybookReport;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::playbooks::PlaybookReport;
+use service_types::records::Page;
 
 #[cfg(feature = "ssr")]
 use super::request::request_context;
 #[cfg(feature = "ssr")]
-use api::playbooks::{RunChecksRequest, RunSelection};
+use service_types::playbooks::{RunChecksRequest, RunSelection};
 
 #[server(prefix = "/rpc", endpoint = "playbooks", input = GetUrl, output = Text)]
 pub async fn read_playbooks(

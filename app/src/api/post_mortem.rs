@@ -1,18 +1,16 @@
 //! Endpoints of the post-mortem editor.
 
 use super::codec::Text;
-use api::error::ApiError;
 use ledger::id::{CommandId, FollowUpId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Profile;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, invalid, now, parse_due_time, parse_id, request_context};
-#[cfg(feature = "ssr")]
-use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
@@ -22,11 +20,13 @@ use ledger::model::publication::Appendix;
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::pages::{PendingPreview, PostMortemPreview};
+use report::pages::{PendingPreview, PostMortemPreview};
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 #[cfg(feature = "ssr")]
 pub(super) async fn load_preview(
-    snapshot: &api::backend::IncidentSnapshot,
+    snapshot: &services::backend::IncidentSnapshot,
     profile: Profile,
     appendices: Vec<Appendix>,
 ) -> Result<PostMortemPreview, ApiError> {
@@ -60,7 +60,7 @@ pub async fn publish_version(
         Command::Report(ReportCommand::ChooseAppendices(appendices)),
         Command::Report(ReportCommand::Publish { profile, why }),
     ];
-    let batch = api::batch::Batch::from(commands).based_on(super::request::read_base()?);
+    let batch = services::batch::Batch::from(commands).based_on(super::request::read_base()?);
     let (backend, session) = super::request::request_context().await?;
     backend.reports.publish_version(&session, &slug, command_id, batch).await
 }

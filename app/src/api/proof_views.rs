@@ -2,9 +2,9 @@
 //! form that would save it.
 
 use super::codec::Text;
-use api::error::ApiError;
 use ledger::id::Slug;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
@@ -12,7 +12,7 @@ use super::load_snapshot;
 #[cfg(feature = "ssr")]
 use super::request::{invalid, parse_evidence_ids, request_context};
 #[cfg(feature = "ssr")]
-use api::batch::Batch;
+use ledger::claim::ProofView;
 #[cfg(feature = "ssr")]
 use ledger::id::{AnyId, EvidenceId};
 #[cfg(feature = "ssr")]
@@ -22,7 +22,9 @@ use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
-use ledger::{proof::ProofView, rules::steps::claims::draft_claim};
+use ledger::rules::steps::claims::draft_claim;
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 /// No finding is this long, and each word is compared with every line of the evidence.
 #[cfg(feature = "ssr")]

@@ -1,11 +1,11 @@
 //! Control waivers, predictions and contradictions. See [`write`](super::write) for the form
 //! conventions.
 
-use api::error::ApiError;
 use ledger::id::{CommandId, EvidenceId, PredictionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Score;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, parse_any_ids, parse_evidence_ids, parse_expectation};

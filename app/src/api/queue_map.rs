@@ -2,10 +2,10 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
-use api::error::ApiError;
-use api::records::QueueMapSubmission;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::QueueMapSubmission;
 
 /// Queries a stream's source for request metrics in the incident window and a healthy window, using
 /// the metric names that it exposes.
@@ -22,7 +22,7 @@ pub async fn take_queue_map(
     #[server(default)] requests: Vec<String>,
 ) -> Result<QueueMapSubmission, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let form = api::records::QueueMapQueryForm {
+    let form = service_types::records::QueueMapQueryForm {
         stream,
         from,
         to,

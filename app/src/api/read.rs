@@ -2,22 +2,24 @@
 //! state.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::{DemoPerson, Hits, IncidentListing, Incidents, Page, ParsedPaste, ResultView};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
-use ledger::post_mortem::Difference;
-use ledger::post_mortem::pages::BriefPage;
 use ledger::replay::ratings::Ratings;
 use leptos::prelude::*;
+use report::Difference;
+use report::pages::BriefPage;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::{
+    DemoPerson, Hits, IncidentListing, Incidents, Page, ParsedPaste, ResultView,
+};
 
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::published::{list_appendices, restore_customer_text};
+use report::published::{list_appendices, restore_customer_text};
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::{build, diff};
+use report::{build, diff};
 #[cfg(feature = "ssr")]
-use ledger::view::paging::PageRequest;
+use views::paging::PageRequest;
 
 /// One page of the list of incidents: open ones first, then the newest.
 #[server(name = ReadIncidentListing, prefix = "/rpc", endpoint = "incident-listing", input = GetUrl, output = Text)]
@@ -82,7 +84,7 @@ pub async fn brief(
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let numbers = backend.calculations.list_number_points(&session, &slug, &snapshot.state).await?;
-    let view = ledger::post_mortem::pages::brief_page_as_of(
+    let view = report::pages::brief_page_as_of(
         &numbers.mark(&snapshot.state),
         &snapshot.names,
         &snapshot.frame.me.actor.id,

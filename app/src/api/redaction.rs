@@ -1,15 +1,14 @@
 //! Redaction. See [`write`](super::write) for the form conventions.
 
-use api::error::ApiError;
-use api::records::RedactionScope;
 use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::RedactionScope;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::{parse_id, request_context},
-    api::records::RedactForm,
-};
+use super::request::{parse_id, request_context};
+#[cfg(feature = "ssr")]
+use service_types::records::RedactForm;
 
 /// Previews a redaction. Uses POST to keep the secret out of logged URLs.
 #[server(prefix = "/rpc", endpoint = "look-for-text")]

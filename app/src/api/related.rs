@@ -4,12 +4,12 @@ use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
 use crate::markup::fragments::RelatedScreen;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{Slug, TimelineEntryId};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 
 #[server(prefix = "/rpc", endpoint = "related-incidents", input = GetUrl, output = Text)]
 pub async fn load_related(
@@ -49,8 +49,8 @@ async fn confirm(slug: &Slug, text: &str) -> Result<CommandResult, ApiError> {
 
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_related(
-    backend: &api::services::Services,
-    session: &api::caller::Session,
+    backend: &services::Services,
+    session: &services::caller::Session,
     slug: &Slug,
     at: Option<Micros>,
 ) -> Result<RelatedScreen, ApiError> {

@@ -2,8 +2,6 @@
 
 use super::codec::Text;
 use crate::markup::report_screen::ReportScreen;
-use api::error::ApiError;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
@@ -11,20 +9,29 @@ use ledger::model::event::Profile;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::Page;
 
 #[cfg(feature = "ssr")]
-use {
-    super::load_snapshot,
-    super::post_mortem::load_preview,
-    super::request::{execute, invalid, non_blank, read_base, request_context},
-    crate::markup::report_editor::{InlineControls, draw_editor},
-    crate::ui::page::may_write,
-    api::backend::IncidentSnapshot,
-    ledger::model::authoring::{ReportEdit, SectionKey, SuggestedChange},
-    ledger::model::command::ReportField,
-    ledger::post_mortem::SectionTemplate,
-    ledger::post_mortem::draft::{PendingDraft, ReportDraft},
-};
+use super::load_snapshot;
+#[cfg(feature = "ssr")]
+use super::post_mortem::load_preview;
+#[cfg(feature = "ssr")]
+use super::request::{execute, invalid, non_blank, read_base, request_context};
+#[cfg(feature = "ssr")]
+use crate::markup::report_editor::{InlineControls, draw_editor};
+#[cfg(feature = "ssr")]
+use crate::ui::page::may_write;
+#[cfg(feature = "ssr")]
+use ledger::model::authoring::{ReportEdit, SectionKey, SuggestedChange};
+#[cfg(feature = "ssr")]
+use ledger::model::command::ReportField;
+#[cfg(feature = "ssr")]
+use report::SectionTemplate;
+#[cfg(feature = "ssr")]
+use report::draft::{PendingDraft, ReportDraft};
+#[cfg(feature = "ssr")]
+use services::backend::IncidentSnapshot;
 
 /// Readers, customers and earlier times always get the preview.
 #[server(prefix = "/rpc", endpoint = "report-screen", input = GetUrl, output = Text)]

@@ -1,10 +1,5 @@
 //! Server-side helpers for server functions: request context, form field parsing and cookies.
 
-use api::backend::{find_cookie, find_user_agent};
-use api::batch::Batch;
-use api::caller::Session;
-use api::error::ApiError;
-use api::services::Services;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
@@ -18,6 +13,11 @@ use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use ledger::text::{citations, quote_unknown_ids};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use services::Services;
+use services::backend::{find_cookie, find_user_agent};
+use services::batch::Batch;
+use services::caller::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 use std::sync::Arc;
@@ -395,7 +395,7 @@ fn write_cookie(text: &str) -> Result<(), ApiError> {
 
 /// Redirects to `next` if it is a path on this server, otherwise to the start page.
 pub(super) fn redirect_locally(next: &str) {
-    leptos_axum::redirect(api::sign_in::to_local_path(next));
+    leptos_axum::redirect(service_types::sign_in::to_local_path(next));
 }
 
 #[cfg(test)]

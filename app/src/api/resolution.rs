@@ -1,14 +1,14 @@
 //! Resolving an incident together with its cause, its fixes and its impact.
 
-use api::error::ApiError;
+#[cfg(feature = "ssr")]
+mod commands;
+
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
 use std::collections::BTreeMap;
-
-#[cfg(feature = "ssr")]
-mod commands;
 
 /// The choice of a cause that is no hypothesis.
 pub(crate) const OWN_CAUSE: &str = "own";

@@ -3,13 +3,13 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{execute, request_context};
-use api::error::ApiError;
-use api::restrictions::SourceRestriction;
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::SourceMode;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::restrictions::SourceRestriction;
 
 #[server(prefix = "/rpc", endpoint = "source-restriction", input = GetUrl, output = Text)]
 pub async fn read_restriction(

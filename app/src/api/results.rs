@@ -1,21 +1,21 @@
 //! Endpoints that diagnose, compare and chart query results, and that browse metrics.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::metrics::{MetricListing, MetricSearch};
-use api::results::{ComparisonView, HistogramView};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::metrics::{MetricListing, MetricSearch};
+use service_types::results::{ComparisonView, HistogramView};
 
 #[cfg(feature = "ssr")]
 use super::request::request_context;
 #[cfg(feature = "ssr")]
-use api::records::RunStarted;
-#[cfg(feature = "ssr")]
-use api::results::BaselineWindow;
-#[cfg(feature = "ssr")]
 use ledger::model::refusal::{Refusal, RefusalKind};
+#[cfg(feature = "ssr")]
+use service_types::records::RunStarted;
+#[cfg(feature = "ssr")]
+use service_types::results::BaselineWindow;
 
 /// Returns once the diagnosis is recorded.
 #[server(prefix = "/rpc", endpoint = "diagnose-empty")]

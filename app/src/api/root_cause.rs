@@ -2,16 +2,15 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
+#[cfg(feature = "ssr")]
+mod times;
+#[cfg(feature = "ssr")]
+pub(super) mod trigger;
+
 use super::codec::Text;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
-use leptos::prelude::*;
-use serde::{Deserialize, Serialize};
-use server_fn::codec::GetUrl;
-use std::collections::BTreeMap;
-
 #[cfg(feature = "ssr")]
 use ledger::model::command::{
     Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand, ReportField,
@@ -20,11 +19,11 @@ use ledger::model::command::{
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
 use ledger::rules::root_causes;
-
-#[cfg(feature = "ssr")]
-mod times;
-#[cfg(feature = "ssr")]
-pub(super) mod trigger;
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use std::collections::BTreeMap;
 
 /// What the record says about the time of the first undated Cause step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -123,8 +122,8 @@ pub async fn state_cause(
     #[server(default)] hypothesis: String,
 ) -> Result<CommandResult, ApiError> {
     use super::request::{execute, invalid, parse_id};
-    use api::batch::Batch;
     use ledger::id::AnyId;
+    use services::batch::Batch;
 
     if findings.is_empty() {
         return Err(invalid("state the cause", "no finding is chosen. Choose at least one"));

@@ -3,24 +3,29 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
+#[cfg(feature = "ssr")]
+use super::request::{invalid, request_context};
+#[cfg(feature = "ssr")]
+use crate::markup::fragments::AlertScreen;
 use crate::markup::fragments::{ScopeForm, ScopeLines};
-use api::error::ApiError;
+#[cfg(feature = "ssr")]
+use crate::markup::scope::{draw_lines, fill_form};
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::command::CommandResult;
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::rules::scope::{FilterEdit, Member, ScopeChange, ScopeEdit};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 #[cfg(feature = "ssr")]
-use {
-    super::request::{invalid, request_context},
-    crate::markup::fragments::AlertScreen,
-    crate::markup::scope::{draw_lines, fill_form},
-    api::caller::Session,
-    api::scope::{Elsewhere, NextScan},
-    api::services::Services,
-    ledger::model::state::State,
-    ledger::rules::scope::{FilterEdit, Member, ScopeChange, ScopeEdit},
-};
+use service_types::scope::{Elsewhere, NextScan};
+#[cfg(feature = "ssr")]
+use services::Services;
+#[cfg(feature = "ssr")]
+use services::caller::Session;
 
 #[server(prefix = "/rpc", endpoint = "scope-lines", input = GetUrl, output = Text)]
 pub async fn load_scope_lines(

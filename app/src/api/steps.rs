@@ -1,26 +1,28 @@
 //! Reads and writes the steps of a hypothesis.
 
 use super::codec::Text;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::rules::steps::StepRole;
-use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use views::steps::StepsView;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, incident_times, parse_id, request_context};
-#[cfg(feature = "ssr")]
-use api::charts::ProofSize;
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::rules::steps::Step;
 #[cfg(feature = "ssr")]
-use ledger::{rules::steps::rows::main_hypothesis, view::steps::steps_view};
+use ledger::rules::steps::rows::main_hypothesis;
+#[cfg(feature = "ssr")]
+use service_types::charts::ProofSize;
+#[cfg(feature = "ssr")]
+use views::steps::steps_view;
 
 /// The steps with their evidence. An empty `id` stands for the main hypothesis, which may not exist.
 #[server(prefix = "/rpc", endpoint = "steps-of-explanation", input = GetUrl, output = Text)]

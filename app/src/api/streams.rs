@@ -1,9 +1,6 @@
 //! The data of stream pages and item pages. The browser rebuilds it from the live state.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::Page;
-use api::results::ResultLinks;
 use evidence::query::Query;
 use evidence::query::mcp::ToolCall;
 use evidence::time::Micros;
@@ -13,16 +10,19 @@ use ledger::model::actor::Names;
 use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 use ledger::rules::evidence_title::title_evidence;
-use ledger::view::discussion::{Discussion, build_discussion};
-use ledger::view::evidence::{EvidencePage, evidence_card};
-use ledger::view::hypothesis_review::{HypothesisReview, review_hypothesis};
-use ledger::view::item::{ItemPage, item_page};
-use ledger::view::paging::PageRequest;
-use ledger::view::record::{Record, RecordFilter, build_record};
-use ledger::view::workspace::{Workspace, build_workspace};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::Page;
+use service_types::results::ResultLinks;
+use views::discussion::{Discussion, build_discussion};
+use views::evidence::{EvidencePage, evidence_card};
+use views::hypothesis_review::{HypothesisReview, review_hypothesis};
+use views::item::{ItemPage, item_page};
+use views::paging::PageRequest;
+use views::record::{Record, RecordFilter, build_record};
+use views::workspace::{Workspace, build_workspace};
 
 #[cfg(feature = "ssr")]
 use super::request::{parse_any_ids, request_context};

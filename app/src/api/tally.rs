@@ -1,11 +1,11 @@
 //! Endpoints that compare a result with the episodes.
 
 use super::codec::Text;
-use api::error::ApiError;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::request::{redirect_locally, request_context};
@@ -14,9 +14,9 @@ use super::streams::choose_title;
 #[cfg(feature = "ssr")]
 use crate::markup;
 #[cfg(feature = "ssr")]
-use api::tally::NewTally;
-#[cfg(feature = "ssr")]
 use ledger::model::refusal::{Refusal, RefusalKind};
+#[cfg(feature = "ssr")]
+use service_types::tally::NewTally;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LevelField {

@@ -5,14 +5,14 @@
 //! choice never takes a stream from a member whom the change does not concern.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::JoinLink;
 use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Role;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::JoinLink;
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]

@@ -3,16 +3,16 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::{Page, TimestampedEntries};
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
-use ledger::view::timeline::TimelineParams;
-use ledger::view::timeline_list::TimelineView;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::{Page, TimestampedEntries};
+use views::timeline::TimelineParams;
+use views::timeline_list::TimelineView;
 
 #[cfg(feature = "ssr")]
 use super::request::{
@@ -20,15 +20,15 @@ use super::request::{
     parse_pasted_entries, parse_timeline_entry, request_context,
 };
 #[cfg(feature = "ssr")]
-use api::batch::Batch;
-#[cfg(feature = "ssr")]
-use api::records::TimelineImportForm;
-#[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, ItemCommand, NewTimelineEntry, TimelineCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Occurred;
+#[cfg(feature = "ssr")]
+use service_types::records::TimelineImportForm;
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 /// Marks an entry as a milestone; without an entry, clears the milestone.
 #[server(prefix = "/rpc", endpoint = "name-milestone")]
@@ -135,8 +135,8 @@ pub async fn read_timeline_view(
     #[server(default)] params: TimelineParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TimelineView>, ApiError> {
-    use ledger::view::timeline::{WIDTH, draw_incident};
-    use ledger::view::timeline_list::{PAGE_SIZE, listed_items, timeline_view};
+    use views::timeline::{WIDTH, draw_incident};
+    use views::timeline_list::{PAGE_SIZE, listed_items, timeline_view};
 
     let snapshot = super::load_snapshot(&slug, at).await?;
     let (state, names, zone) = (&snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());

@@ -3,12 +3,12 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::RunStarted;
-use api::tools::{ToolForm, TypedArgument};
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::RunStarted;
+use service_types::tools::{ToolForm, TypedArgument};
 
 #[cfg(feature = "ssr")]
 use super::request::{non_blank, parse_expectation, parse_id, redirect_locally, request_context};
@@ -62,8 +62,12 @@ pub async fn call_tool(
 }
 
 #[cfg(feature = "ssr")]
-fn build_run_form(stream: StreamKey) -> api::records::RunForm {
-    api::records::RunForm::new(stream, evidence::query::mcp::LANGUAGE.to_owned(), String::new())
+fn build_run_form(stream: StreamKey) -> service_types::records::RunForm {
+    service_types::records::RunForm::new(
+        stream,
+        evidence::query::mcp::LANGUAGE.to_owned(),
+        String::new(),
+    )
 }
 
 /// Without JavaScript the page loads again, so its URL has to carry what was typed.

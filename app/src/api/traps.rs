@@ -3,24 +3,24 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::Page;
-use api::traps::{TrapList, TrapSuggestion, TrapWarning};
 use evidence::query::SourceKind;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, RetractionId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use service_types::records::Page;
+use service_types::traps::{TrapList, TrapSuggestion, TrapWarning};
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, request_context};
 #[cfg(feature = "ssr")]
-use api::traps::DraftQuery;
-#[cfg(feature = "ssr")]
 use ledger::model::command::{Command, EvidenceCommand};
 #[cfg(feature = "ssr")]
 use ledger::model::trap::{SavedTrap, TrapCommand};
+#[cfg(feature = "ssr")]
+use service_types::traps::DraftQuery;
 
 #[server(prefix = "/rpc", endpoint = "traps", input = GetUrl, output = Text)]
 pub async fn read_traps(

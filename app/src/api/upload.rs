@@ -2,10 +2,10 @@
 
 #[cfg(feature = "ssr")]
 use super::request::request_context;
-use api::error::ApiError;
-use api::records::UploadToken;
 use ledger::id::{Slug, StreamKey};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::UploadToken;
 
 /// Creates a token that is valid for `hours` (default 2).
 #[server(name = MakeUploadToken, prefix = "/rpc", endpoint = "upload-token")]

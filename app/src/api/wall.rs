@@ -6,12 +6,6 @@ use crate::markup::html::Html;
 use crate::markup::overview::first_screen::Scene;
 #[cfg(feature = "ssr")]
 use crate::markup::wall::Screen;
-#[cfg(feature = "ssr")]
-use api::alerts::AlertReport;
-#[cfg(feature = "ssr")]
-use api::caller::Session;
-use api::error::ApiError;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::Slug;
 #[cfg(feature = "ssr")]
@@ -19,6 +13,12 @@ use ledger::model::state::State;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+#[cfg(feature = "ssr")]
+use service_types::alerts::AlertReport;
+use service_types::error::ApiError;
+use service_types::records::Page;
+#[cfg(feature = "ssr")]
+use services::caller::Session;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WallScreen {
@@ -61,7 +61,7 @@ pub async fn load_wall_screen(
 
 #[cfg(feature = "ssr")]
 async fn load_scene<'a>(
-    alerts: &dyn api::services::AlertService,
+    alerts: &dyn services::AlertService,
     session: &Session,
     slug: &'a Slug,
     state: &'a State,

@@ -14,8 +14,8 @@ pub mod request_path;
 pub(crate) mod traces;
 
 use crate::ui::page::PageContext;
-use api::error::ApiError;
 use leptos::prelude::AnyView;
+use service_types::error::ApiError;
 
 /// Renders the `<main>` of an analysis's page.
 type View = fn(PageContext, page::Loaded) -> Result<AnyView, ApiError>;

@@ -5,10 +5,10 @@ use crate::ui::dom::set_theme;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
-use api::records::{DemoPerson, Me};
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 use server_fn::ServerFn;
+use service_types::records::{DemoPerson, Me};
 
 #[component]
 pub fn AccountMenu(

@@ -9,9 +9,9 @@ use crate::ui::reactive::effect;
 use crate::ui::time::{short_time, use_time_context, use_wall_clock};
 use evidence::time::{Micros, TimeFieldError};
 use ledger::id::ActorId;
-use ledger::view::changes::{ChangeRow, Changes, StateChange};
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
+use views::changes::{ChangeRow, Changes, StateChange};
+use views::chip::Chips;
 
 /// Starts from the displayed time, or else from an hour ago.
 #[component]

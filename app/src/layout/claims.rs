@@ -2,8 +2,8 @@
 
 use super::navigation::Navigation;
 use ledger::id::FindingId;
-use ledger::view::claim_context::{Author, ClaimContext};
 use leptos::prelude::*;
+use views::claim_context::{Author, ClaimContext};
 
 /// Reads the frame's data about claims, and follows live updates.
 #[derive(Clone, Copy)]

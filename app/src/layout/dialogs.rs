@@ -21,9 +21,9 @@ use evidence::time::Micros;
 use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 use ledger::rules::milestone_times;
-use ledger::view::chip::Chips;
-use ledger::view::header::Header;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::header::Header;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let page = request.page;

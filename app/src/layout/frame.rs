@@ -18,14 +18,14 @@ use crate::ui::form::CommandSeed;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Loaded, effect, resource};
 use crate::ui::time::{Clock, LocalZone, WallClock, provide_clock};
-use api::error::ApiError;
-use api::records::{Frame, Page};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use ledger::id::StreamKey;
 use ledger::replay::apply::Touched;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::error::ApiError;
+use service_types::records::{Frame, Page};
 
 /// Identifies a page of an incident.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -20,8 +20,8 @@ use crate::ui::status::{Tone, badge, notice, status};
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
 use ledger::model::event::IncidentState;
-use ledger::view::header::Header;
 use leptos::prelude::*;
+use views::header::Header;
 
 #[component]
 pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {

@@ -1,6 +1,6 @@
 //! The inbox: its button, its dialog, and the strip that shows its top under the header.
 //!
-//! [`ledger::view::inbox`] computes the messages. This browser remembers which of them were read.
+//! [`views::inbox`] computes the messages. This browser remembers which of them were read.
 
 mod dialog;
 mod message;

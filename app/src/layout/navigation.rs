@@ -3,21 +3,21 @@
 use super::drill::DrillStatus;
 use crate::api::codec::Text;
 use crate::ui::icon::Icon;
-use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::access::absence::{find_stand_in_time, is_open_to_takeover};
 use ledger::access::stream_requests::{StreamRequest, list_stream_requests};
 use ledger::id::{QuestionId, Slug, StreamKey};
 use ledger::model::actor::{Name, Names};
 use ledger::model::state::{State, Stream};
-use ledger::view::cautions::Cautions;
-use ledger::view::claim_context::ClaimContext;
-use ledger::view::duration::{StatedDuration, find_duration};
-use ledger::view::inbox::Message;
-use ledger::view::question_status::{QuestionStatus, list_statuses};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+use service_types::error::ApiError;
+use views::cautions::Cautions;
+use views::claim_context::ClaimContext;
+use views::duration::{StatedDuration, find_duration};
+use views::inbox::Message;
+use views::question_status::{QuestionStatus, list_statuses};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Navigation {
@@ -112,7 +112,7 @@ impl Navigation {
 }
 
 #[cfg(feature = "ssr")]
-fn choose_icon(source: &api::records::SourceDescription) -> Icon {
+fn choose_icon(source: &service_types::records::SourceDescription) -> Icon {
     match source.descriptor() {
         connector if connector.has_metrics() => Icon::Metric,
         connector if connector.has_documents() => Icon::Lines,
@@ -153,7 +153,7 @@ pub async fn load_navigation(
     Ok(Navigation {
         source_icons: sources.map(|card| (card.name.clone(), choose_icon(card).class())).collect(),
         analyses: crate::api::analyses::list_links().await?,
-        messages: ledger::view::inbox::list_current(state, names, &snapshot.frame.me.actor.id),
+        messages: views::inbox::list_current(state, names, &snapshot.frame.me.actor.id),
         ..Navigation::new(state, names)
     })
 }

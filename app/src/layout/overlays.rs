@@ -1,7 +1,5 @@
 //! Shows the requested dialog and drawer. Their code loads on first use.
 
-use crate::dialogs;
-use crate::glue;
 use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogRequest, Modal, Overlays};
 use crate::ui::dom::{closest, find, listen, remove_unless_edited};
@@ -9,6 +7,7 @@ use crate::ui::form_base::FormBase;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::toast::{ToastRegion, Toasts};
+use crate::{dialogs, glue};
 use ledger::id::Slug;
 use leptos::prelude::*;
 use leptos::web_sys::{Element, Event, MouseEvent};
@@ -116,7 +115,7 @@ fn parse_query(query: &str) -> ParamsMap {
 /// The dialog named in the URL, which the server renders for browsers without the page's code.
 pub(super) struct InitialDialog {
     #[cfg(feature = "ssr")]
-    request: Option<(ParamsMap, api::backend::IncidentSnapshot)>,
+    request: Option<(ParamsMap, services::backend::IncidentSnapshot)>,
 }
 
 #[cfg(feature = "ssr")]

@@ -11,9 +11,9 @@ use crate::ui::field::hidden;
 use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
-use ledger::view::chip::{Chip, find_items, take_standing};
 use leptos::prelude::*;
 use leptos_router::location::Url;
+use views::chip::{Chip, find_items, take_standing};
 
 const MAX_ITEMS: usize = 8;
 

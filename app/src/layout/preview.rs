@@ -7,10 +7,10 @@ use crate::ui::chip::status_label;
 use crate::ui::dom::{closest, show_beside};
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::reactive::{effect, spawn_local};
-use ledger::view::chip::Chip;
 use leptos::prelude::*;
 use leptos::web_sys::{Element, Event};
 use leptos::{ev, html};
+use views::chip::Chip;
 
 #[component]
 pub(super) fn ItemPreview() -> impl IntoView {

@@ -20,11 +20,11 @@ use ledger::rules::action_status::describe_pending_actions;
 use ledger::rules::length::Length;
 use ledger::rules::resolution::encode_period;
 use ledger::rules::summary::draft_closing_impact;
-use ledger::view::item_title::describe_stale_summary;
-use ledger::view::resolution::{
+use leptos::prelude::*;
+use views::item_title::describe_stale_summary;
+use views::resolution::{
     FixChoice, PeriodChoice, list_fix_choices, list_period_choices, prefers_episodes,
 };
-use leptos::prelude::*;
 
 pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
     let state = request.state;

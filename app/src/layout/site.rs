@@ -9,10 +9,10 @@ use crate::ui::focus::focus_after_navigation;
 use crate::ui::raw_text::PageTitle;
 use crate::ui::reactive::effect;
 use crate::ui::toast::ToastRegion;
-use api::error::ApiError;
-use api::records::{DemoPerson, Me};
 use ledger::model::actor::AuthMethod;
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::{DemoPerson, Me};
 
 /// For signed-in users.
 #[component]

@@ -6,11 +6,11 @@ use crate::api::read::load_site_frame;
 use crate::ui::form::CommandSeed;
 use crate::ui::reactive::Loaded;
 use crate::ui::time::provide_clock;
-use api::error::ApiError;
-use api::records::Incidents;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::Incidents;
 
 /// A page's own data, after the user, sources and clock.
 pub(crate) type SitePage<T> = Result<(Incidents, T), ApiError>;

@@ -10,9 +10,9 @@ use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::replay::apply::{Entry, Touched};
 use ledger::replay::history::{ReplayLog, redaction_count};
-use ledger::view::changes::{Changes, changes};
 use leptos::prelude::*;
 use std::sync::Arc;
+use views::changes::{Changes, changes};
 
 /// The displayed time and the log behind it.
 #[derive(Clone, Copy)]

@@ -4,7 +4,6 @@ use super::{Connection, HEARTBEAT_INTERVAL, Live, replica};
 use crate::api::codec::EmbeddedJson;
 use crate::glue;
 use crate::ui::reactive::spawn_local;
-use api::records::SourceDescription;
 use futures::future::join;
 use ledger::id::Slug;
 use leptos::ev::visibilitychange;
@@ -15,6 +14,7 @@ use leptos::web_sys::{
 use leptos_server::codee::Decoder;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use service_types::records::SourceDescription;
 use std::cell::RefCell;
 use std::time::Duration;
 use wasm_bindgen::{JsCast, closure::Closure};

@@ -2,9 +2,9 @@
 
 use crate::markup::fragments::ListedAlertToken;
 use crate::markup::html::{Html, html};
-use api::records::{AlertTokenInfo, IssuedAlertToken};
 use evidence::time::Micros;
 use leptos_router::location::Url;
+use service_types::records::{AlertTokenInfo, IssuedAlertToken};
 
 const TEST_COMMAND: &str =
     "amtool alert add alertname=InquestTest severity=info --alertmanager.url=http://localhost:9093";

@@ -2,9 +2,9 @@
 
 use crate::markup::html::{Html, html};
 use crate::markup::wall::parts::find_later_state;
-use api::leaders::{DrawnLeaders, Leaders, LeadersLayout};
-use api::services::Services;
 use ledger::model::state::State;
+use service_types::leaders::{DrawnLeaders, Leaders, LeadersLayout};
+use services::Services;
 
 pub(crate) struct Leadership<'a> {
     pub leaders: &'a Leaders,

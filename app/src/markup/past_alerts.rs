@@ -3,9 +3,9 @@
 use crate::format::{hour_and_minute, span};
 use crate::markup::fragments::AlertList;
 use crate::markup::html::{Html, html};
-use api::alerts::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 use evidence::display::format_count;
 use evidence::time::Micros;
+use service_types::alerts::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 
 /// About one screen. The older rows are folded.
 const FIRST_ROWS: usize = 10;

@@ -15,8 +15,8 @@ use ledger::id::Slug;
 use ledger::model::authoring::SectionKey;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
-use ledger::post_mortem::draft::{DraftSection, ReportDraft, SectionKind};
 use ledger::text::one_line;
+use report::draft::{DraftSection, ReportDraft, SectionKind};
 
 /// A draft, as it is edited for one audience.
 #[derive(Clone, Copy)]

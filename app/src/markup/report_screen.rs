@@ -3,8 +3,8 @@
 use super::html::Html;
 use ledger::model::authoring::{SectionKey, Suggestion};
 use ledger::model::event::Profile;
-use ledger::post_mortem::draft::TemplateQuestion;
-use ledger::post_mortem::pages::PostMortemPreview;
+use report::draft::TemplateQuestion;
+use report::pages::PostMortemPreview;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

@@ -3,13 +3,13 @@
 use crate::markup::fragments::{ScopeForm, ScopeLines, ScopeOption};
 use crate::markup::html::{Html, html};
 use crate::ui::dialog::dialog_url;
-use api::scope::{Candidate, Elsewhere, ScopeChoices, ScopeReport};
 use evidence::display::format_count;
 use evidence::time::Window;
 use ledger::id::Slug;
 use ledger::model::redacted::has_redaction_mark;
 use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
 use serde_json::json;
+use service_types::scope::{Candidate, Elsewhere, ScopeChoices, ScopeReport};
 use std::collections::BTreeSet;
 
 /// The dialog lists the other neighbours.

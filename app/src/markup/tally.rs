@@ -1,9 +1,9 @@
 //! Draws a comparison with the episodes.
 
 use crate::markup::html::{Html, html};
-use api::tally::{Mark, Row, Tally, describe_episode};
 use charts::inline::{LevelLane, draw_level_lanes};
 use evidence::time::Window;
+use service_types::tally::{Mark, Row, Tally, describe_episode};
 use std::ops::Range;
 
 /// As in the preview of any other table.

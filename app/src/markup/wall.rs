@@ -14,16 +14,16 @@ mod summary;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
 use crate::markup::overview::lanes::ShownLanes;
-use api::alerts::Present;
-use api::charts::ChartCards;
-use api::leaders::Leaders;
-use api::services::Services;
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::model::actor::Names;
 use ledger::model::state::State;
-use ledger::view::cautions::Cautions;
-use ledger::view::wall::build_wall;
+use service_types::alerts::Present;
+use service_types::charts::ChartCards;
+use service_types::leaders::Leaders;
+use services::Services;
+use views::cautions::Cautions;
+use views::wall::build_wall;
 
 /// All that the wall is drawn from.
 pub(crate) struct Screen<'a> {

@@ -4,8 +4,8 @@ use crate::ui::chip::Chip;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::status::{Tone, status};
 use ledger::rules::Absence;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
+use views::chip::Chips;
 
 pub(crate) const VERIFIED_ZERO: &str = "Verified zero";
 pub(crate) const UNVERIFIED_ZERO: &str = "Unverified zero";

@@ -1,11 +1,10 @@
 //! The addresses of the page of an analysis, and of the dialog that records its finding.
 
+#[cfg(feature = "ssr")]
+use super::dialog::dialog_url;
 use ledger::id::EvidenceId;
 #[cfg(feature = "ssr")]
-use {
-    super::dialog::dialog_url,
-    api::kafka_readings::{ShownReading, StoredReading},
-};
+use service_types::kafka_readings::{ShownReading, StoredReading};
 
 /// Marks the parameters of the finding's dialog that are those of the analysis.
 pub(crate) const SETTING_PREFIX: &str = "setting.";

@@ -3,11 +3,11 @@
 use super::icon::Icon;
 use super::status::Tone;
 use ledger::model::event::EntryType;
-use ledger::post_mortem::report::{TagTone, tones};
 use ledger::rules::action_status::ActionStatus;
-use ledger::timeline::Category;
-use ledger::view::hypothesis_board::HypothesisStatus;
-use ledger::view::hypothesis_standing::Standing;
+use report::model::{TagTone, tones};
+use views::hypothesis_board::HypothesisStatus;
+use views::hypothesis_standing::Standing;
+use views::timeline_drawing::Category;
 
 impl From<TagTone> for Tone {
     fn from(tone: TagTone) -> Self {

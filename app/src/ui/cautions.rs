@@ -5,9 +5,9 @@ use super::absence::render_absence_status;
 use super::icon::Icon;
 use super::status::{Tone, label};
 use ledger::id::{ActionId, AnyId, EvidenceId};
-use ledger::view::cautions::{Cautions, DetailedOutcome};
-use ledger::view::work::PendingAction;
 use leptos::prelude::*;
+use views::cautions::{Cautions, DetailedOutcome};
+use views::work::PendingAction;
 
 /// Who supplied an item.
 #[derive(PartialEq)]

@@ -5,8 +5,8 @@ use crate::ui::cautions::PageCautions;
 use crate::ui::icon::icon;
 use crate::ui::list::CollectView;
 use ledger::id::{AnyId, Slug};
-use ledger::view::chip::{Chips, ItemStatus};
 use leptos::prelude::*;
+use views::chip::{Chips, ItemStatus};
 
 /// A citation, styled by the current status of the cited item. An ID that lists do not show gives
 /// way to the item's kind.

@@ -3,11 +3,11 @@
 use super::dom::{put_error_back, show_error};
 use super::reactive::effect;
 use super::status::{Tone, notice};
-use api::error::ApiError;
 use ledger::model::refusal::RefusalKind;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
+use service_types::error::ApiError;
 
 /// Replaces a panel that failed to load.
 #[component]

@@ -10,14 +10,14 @@ use super::reactive::effect;
 use super::submission::Submission;
 use super::toast::Toasts;
 use crate::glue::mark_quoted;
-use api::error::ApiError;
-use api::records::{JoinLink, QueueMapSubmission, RunStarted, UploadToken};
 use ledger::id::{AnyId, CommandId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
 use serde::de::DeserializeOwned;
+use service_types::error::ApiError;
+use service_types::records::{JoinLink, QueueMapSubmission, RunStarted, UploadToken};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 

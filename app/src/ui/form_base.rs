@@ -2,9 +2,9 @@
 //! later change.
 
 use super::page::PageContext;
-use api::error::ApiError;
 use leptos::prelude::*;
 use leptos::tachys::reactive_graph::OwnedView;
+use service_types::error::ApiError;
 
 /// Provided as context to the forms that can replace a value. Every dialog of an incident has one.
 #[derive(Clone)]

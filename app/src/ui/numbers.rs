@@ -7,10 +7,10 @@ use crate::glue;
 use crate::live::Live;
 use ledger::id::{AnyId, Slug};
 use ledger::text::Prose as Text;
-use ledger::view::chip::Chips;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::Element;
+use views::chip::Chips;
 
 /// Like [`Prose`](super::prose::Prose), with its numbers checked against the evidence that the
 /// text and `cites` lead to. An item in `cites` stands for everything that it cites.

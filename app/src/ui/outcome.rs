@@ -4,8 +4,8 @@ use super::absence::{UNVERIFIED_ZERO, VERIFIED_ZERO};
 use super::icon::Icon;
 use super::status::{Tone, badge, label};
 use crate::format::{NBSP, query_end_label};
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
+use views::parts::{ResultDisplay, ResultKind};
 
 #[component]
 pub fn OutcomeBadge(shown: ResultDisplay) -> impl IntoView {

@@ -1,13 +1,13 @@
 //! The data that all components of an incident page share.
 
 use crate::live::Live;
-use api::records::{Frame, SourceDescription};
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::model::actor::AuthMethod;
 use ledger::model::event::Role;
-use ledger::view::header::Header;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_params_map};
+use service_types::records::{Frame, SourceDescription};
+use views::header::Header;
 
 #[derive(Clone, Copy)]
 pub struct PageContext {

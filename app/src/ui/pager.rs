@@ -1,9 +1,9 @@
 //! Links between the pages of a long list. The page number is a query parameter.
 
 use super::query_string::with_param;
-use ledger::view::paging::Paging;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_query_map};
+use views::paging::Paging;
 
 /// Reads a page number from the URL; 1 if there is none.
 pub(crate) fn use_page_number(parameter: &'static str) -> Memo<usize> {

@@ -9,9 +9,9 @@ use crate::live::Live;
 use evidence::query::Query;
 use ledger::id::AnyId;
 use ledger::model::state::State;
-use ledger::view::chip::{Chip, find_items, take_standing};
-use ledger::view::item_title::item_title;
 use leptos::prelude::*;
+use views::chip::{Chip, find_items, take_standing};
+use views::item_title::item_title;
 
 const MAX_OPTIONS: usize = 30;
 

@@ -4,9 +4,9 @@ use super::cautions::PageCautions;
 use super::markdown::{Parser, ToHtml, parser};
 use ledger::id::{EvidenceId, Slug};
 use ledger::text::{Citation, Prose as Text, Resolver, is_ambiguous};
-use ledger::view::chip::{Chips, ItemStatus};
 use leptos::prelude::*;
 use safe_html::{Html, format_html};
+use views::chip::{Chips, ItemStatus};
 
 /// Markdown with paragraphs, lists, tables and code blocks.
 #[component]

@@ -1,12 +1,12 @@
 //! Converts between a query, its form fields and its URL parameters.
 
-use api::plan::{IN_PIECES, INSTANT};
 use evidence::query::connector::{Descriptor, FieldName};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::QuestionId;
 use leptos::prelude::*;
 use leptos_router::location::Url;
+use service_types::plan::{IN_PIECES, INSTANT};
 
 /// The unparsed fields of the query form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

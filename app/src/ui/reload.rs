@@ -4,8 +4,8 @@ use super::error::describe;
 use super::reactive::{effect, spawn_local};
 use super::timeout::Timeout;
 use super::toast::Toasts;
-use api::error::ApiError;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 use std::cell::Cell;
 use std::rc::Rc;
 

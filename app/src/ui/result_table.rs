@@ -2,9 +2,9 @@
 
 use crate::ui::count::{grouped, grouped_len};
 use crate::ui::list::CollectView;
-use api::records::SeriesRow;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use leptos::prelude::*;
+use service_types::records::SeriesRow;
 
 /// A date with its time fits. A longer text wraps, in a column that is wide enough to read it.
 const MAX_UNBROKEN_BYTES: usize = 24;

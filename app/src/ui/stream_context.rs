@@ -1,11 +1,11 @@
 //! The data shared by the components of a stream or item page.
 
 use crate::ui::page::PageContext;
-use api::records::SourceDescription;
 use ledger::id::{ActorId, StreamKey};
-use ledger::view::chip::Chips;
-use ledger::view::header::Me;
 use leptos::prelude::*;
+use service_types::records::SourceDescription;
+use views::chip::Chips;
+use views::header::Me;
 
 #[derive(Clone, Copy)]
 pub struct StreamContext {

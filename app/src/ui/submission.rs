@@ -9,7 +9,6 @@ use super::reactive::spawn_local;
 use super::toast::Toasts;
 use crate::api::codec::from_json;
 use crate::live::{Live, Past};
-use api::error::ApiError;
 use futures::future::{AbortHandle, abortable};
 use ledger::id::AnyId;
 use ledger::model::command::CommandResult;
@@ -24,6 +23,7 @@ use serde::de::DeserializeOwned;
 use server_fn::ServerFn;
 use server_fn::error::ServerFnUrlError;
 use server_fn::redirect::REDIRECT_HEADER;
+use service_types::error::ApiError;
 use std::sync::atomic::Ordering;
 use wasm_bindgen_futures::JsFuture;
 

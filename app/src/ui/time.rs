@@ -5,9 +5,9 @@ use super::reactive::effect;
 use crate::{format, glue};
 use evidence::time::{Micros, TimeContext, Zone};
 use ledger::model::event::IncidentState;
-use ledger::view::header::Header;
 use leptos::prelude::*;
 use std::time::Duration;
+use views::header::Header;
 
 /// The time that the page shows: now, or the chosen earlier time. Provided as context.
 #[derive(Clone, Copy)]

@@ -1,6 +1,5 @@
 //! Server rendering of shared components.
 
-use api::error::ApiError;
 use app::ui::chip::Chip;
 use app::ui::error::FormError;
 use app::ui::form::command_id;
@@ -13,9 +12,10 @@ use ledger::id::{AnyId, EvidenceId, FindingId, ParagraphId, Slug};
 use ledger::model::event::QueryEnd;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::text::Prose as Text;
-use ledger::view::chip::{Chip as Preview, Chips, ItemStatus};
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use views::chip::{Chip as Preview, Chips, ItemStatus};
+use views::parts::{ResultDisplay, ResultKind};
 
 /// Renders a view and strips the hydration markers.
 fn render<V: IntoView>(view: impl FnOnce() -> V) -> String {

@@ -1,4 +1,4 @@
-// Tells the finding form which part of a chart is on the screen. The fields are those of `ProofView` in crates/ledger/src/proof/view.rs.
+// Tells the finding form which part of a chart is on the screen. The fields are those of `ProofView` in crates/ledger/src/claim/view.rs.
 
 /** Sent to a chart's host when the legend hides or shows series. Its `detail` lists the stored names of those that are hidden. */
 export const HIDDEN_EVENT = "inquest:hidden-series";

@@ -31,8 +31,8 @@ pub use plan::{LeadershipPlan, SizedOption};
 
 use crate::Marker;
 use crate::inline::Status;
-use evidence::kafka::Circumstances;
 use evidence::time::{Micros, Window};
+use kafka::Circumstances;
 use safe_html::Html;
 use std::ops::Range;
 

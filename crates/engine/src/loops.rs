@@ -4,14 +4,14 @@
 //! server may act, the round takes a lease.
 
 use crate::Engine;
-use crate::incidents::listing::QUIET_PERIOD;
-use crate::tasks::{Loops, Rounds, TaskCount};
-use crate::watches::WATCH_TASK;
+use core_services::incidents::listing::QUIET_PERIOD;
+use core_services::tasks::{Loops, Rounds, TaskCount};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use sources::config::AutomationConfig;
 use std::collections::BTreeMap;
 use std::time::Duration;
+use workflows::watches::WATCH_TASK;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -120,7 +120,7 @@ impl Engine {
     }
 
     /// Leaves this server's first looks to another server or to the next start. A shutdown goes on with
-    /// [`wait_for_runs`](crate::queries::Queries::wait_for_runs) and [`Loops::stop`].
+    /// [`wait_for_runs`](core_services::queries::Queries::wait_for_runs) and [`Loops::stop`].
     pub fn begin_shutdown(&self) {
         self.tasks.stopping().cancel();
     }

@@ -22,16 +22,14 @@
 //! | `query` | Queries, their languages, their titles and their requests |
 //! | `responses` | The readers for Prometheus, Elasticsearch and MCP tools |
 //! | `traces` | Distributed traces |
-//! | `kafka` | Kafka's tool output and metrics |
 //! | `import` | Pasted URLs, commands, alerts and timelines |
 //!
 //! Without the `readers` feature, only the parts that the browser needs remain: record types, time,
-//! numbers, summaries, [`reading::reduce`], [`import::timeline`] and the queue map.
+//! numbers, summaries, [`reading::reduce`] and [`import::timeline`].
 
 pub mod display;
 pub mod formats;
 pub mod import;
-pub mod kafka;
 pub mod logs;
 pub mod query;
 pub mod reading;

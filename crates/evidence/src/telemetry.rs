@@ -15,6 +15,7 @@
 pub(crate) mod fields;
 mod hosts;
 mod identity;
+pub mod kafka_requests;
 mod labels;
 pub mod logfmt;
 mod metrics;

@@ -14,13 +14,13 @@ pub(super) use file_readers::input::text::join_names;
 
 use super::request_path::{self, Mechanism};
 use super::{consumer_groups, leadership};
-use analysis_base::framework::registry::{Context, EvidenceStore};
-use api::changes::{MetricShift, PatternLead, Sentence, ServicesView, Target};
+use analysis::framework::registry::{Context, EvidenceStore};
 use async_trait::async_trait;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use scan::changes::{Concern, HealthLead, Specialist};
+use service_types::changes::{MetricShift, PatternLead, Sentence, ServicesView, Target};
 
 /// A fault shows in one metric up to this much earlier or later than in the alert's.
 const ONSET_ERROR_SECS: i64 = 120;

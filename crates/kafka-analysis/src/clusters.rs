@@ -1,17 +1,17 @@
 //! Keeps Kafka clusters apart: their brokers may have the same names.
 
 use super::list_metric_names;
-use analysis_base::framework::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
-use analysis_base::framework::registry::{Lookup, Source, refuse};
-use analysis_base::framework::selection::query_of;
-use api::error::ApiError;
-use evidence::kafka::has_leader_counts;
+use analysis::framework::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
+use analysis::framework::registry::{Lookup, Source, refuse};
+use analysis::framework::selection::query_of;
 use evidence::query::promql;
 use evidence::telemetry::{LabelRole, Roles};
+use kafka::has_leader_counts;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use ledger::rules::kafka_defaults::is_default_filter;
 use promql_parser::label::{MatchOp, Matcher};
+use service_types::error::ApiError;
 use std::collections::BTreeSet;
 
 /// How far Prometheus looks back for a sample.

@@ -15,30 +15,33 @@ pub use live::LiveQueries;
 pub use queries::run_queries;
 
 use crate::clusters::find_other_clusters;
-use analysis_base::framework::registry::{
+use analysis::framework::registry::{
     Analysis, BlobContent, Context, EvidenceStore, Source, with_details,
 };
-use analysis_base::framework::selection::{
+use analysis::framework::selection::{
     captured_at, find_impact, format_label, parse_evidence_id, query_of, series_of, step_of,
 };
-use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
-use api::charts::ChartCard;
-use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
-use api::error::ApiError;
-use api::records::{Choice, RunStarted};
 use async_trait::async_trait;
 use evidence::display::format_value;
 use evidence::time::Micros;
 use file_readers::files::readers::groups::Group;
 use file_readers::files::report::Report;
 use flow::{Comparison, Flow};
+use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Pin;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
-use ledger::proof::{Claim, Proof};
 use ledger::rules::onset;
-use ledger::view::chip::chip;
+use service_types::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
+use service_types::charts::ChartCard;
+use service_types::consumer_groups::{
+    ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery,
+};
+use service_types::error::ApiError;
+use service_types::records::{Choice, RunStarted};
 use std::cmp::Reverse;
+use views::chip::chip;
+use views::proof::Proof;
 
 pub const NAME: &str = "consumer_groups";
 

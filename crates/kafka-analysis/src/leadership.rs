@@ -44,29 +44,31 @@ use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
 pub use self::views::{View, build_page, load_view};
 use crate::clusters::find_other_clusters;
-use analysis_base::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use analysis_base::framework::selection::{
+use ::analysis::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
+use ::analysis::framework::selection::{
     captured_at, format_label, is_broker_info, query_of, series_of, step_of,
 };
-use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
-use api::charts::ChartCard;
-use api::error::ApiError;
-use api::records::{
-    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted,
-};
+use ::views::proof::Proof;
 use async_trait::async_trait;
-use evidence::kafka::{
-    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
-    largest, origin_of, stalls, worst_per_broker,
-};
 use evidence::query::Query;
+use evidence::query::promql::context::has_context;
 use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};
 use evidence::values::number::Number;
+use kafka::{
+    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest,
+    origin_of, stalls, worst_per_broker,
+};
+use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Pin;
 use ledger::model::state::{Evidence, EvidenceKind, State};
-use ledger::proof::{Claim, Proof};
+use service_types::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
+use service_types::charts::ChartCard;
+use service_types::error::ApiError;
+use service_types::records::{
+    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted,
+};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -240,7 +242,7 @@ async fn page(
         .chain(dump_findings.iter().chain(&recovery_changes).copied())
         .collect();
     let chips =
-        ids.into_iter().filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
+        ids.into_iter().filter_map(|id| Some((id, ::views::chip::chip(state, id)?))).collect();
     let stream = analysis
         .and_then(|analysis| state.evidence.get(&analysis.snapshot.id))
         .map(|record| record.stream.clone());

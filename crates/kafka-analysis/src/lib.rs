@@ -1,5 +1,5 @@
 //! The Kafka analyses. They select and load stored evidence for the calculations in
-//! [`evidence::kafka`].
+//! [`kafka`].
 //!
 //! Parsing, arithmetic and thresholds belong there, and whatever needs an incident's state belongs
 //! here. It may import the crates `file-readers`, `analysis-base` and `scan`. Start at [`leadership`].
@@ -22,9 +22,9 @@ mod test_store;
 
 pub use clusters::list_undecided_labels;
 
-use analysis_base::framework::metric_lookup::refuse_failed_lookup;
-use analysis_base::framework::registry::{Lookup, Source};
-use api::error::ApiError;
+use analysis::framework::metric_lookup::refuse_failed_lookup;
+use analysis::framework::registry::{Lookup, Source};
+use service_types::error::ApiError;
 
 /// Metric names are looked up this far before the window, so that an exporter that has stopped is
 /// still found.

@@ -13,23 +13,24 @@ pub use queries::{build_default_form, describe_runs, run_queries};
 
 use crate::clusters::find_other_clusters;
 use crate::leadership::{StallEvidence, dumps_near, stalls_in};
-use analysis_base::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use analysis_base::framework::selection::{find_impact, format_label, invalid_parameter};
-use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
-use api::error::ApiError;
-use api::records::{Choice, QueueMapPage, QueueMapParams, QueueMapQueryForm, RunStarted};
+use analysis::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
+use analysis::framework::selection::{find_impact, format_label, invalid_parameter};
 use async_trait::async_trait;
 use clients::may_be_client_latency;
-use evidence::kafka::{Check, QueueMap, Stall, StressPeriod, describe_stalls, queue_map};
 use evidence::time::{Micros, Window};
+use kafka::{Check, QueueMap, Stall, StressPeriod, describe_stalls, queue_map};
+use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
-use ledger::proof::{Claim, Proof};
-use ledger::view::chip::chip;
 use loader::{Candidate, LoadedWindow, Loader, WindowPair};
+use service_types::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
+use service_types::error::ApiError;
+use service_types::records::{Choice, QueueMapPage, QueueMapParams, QueueMapQueryForm, RunStarted};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use views::chip::chip;
+use views::proof::Proof;
 
 pub const NAME: &str = "request_path";
 

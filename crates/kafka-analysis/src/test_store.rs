@@ -1,12 +1,12 @@
 //! An evidence store for tests.
 
-use analysis_base::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
-use api::error::ApiError;
+use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
+use service_types::error::ApiError;
 use store::blobs::BlobStore;
 
 pub(super) struct TestStore<'a>(pub &'a dyn BlobStore, pub &'a LedgerId, pub &'a State);

@@ -23,4 +23,4 @@ pub mod system_event;
 pub mod transfers;
 pub mod trap;
 pub mod webhook;
-pub(crate) mod wording;
+pub mod wording;

@@ -3,14 +3,6 @@
 //! For example, the state of a hypothesis is computed from its tests rather than entered, so it
 //! changes as soon as evidence is retracted.
 
-use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
-use crate::model::event::Observed;
-use crate::model::state::{Answered, Finding, Hypothesis, RefuterTest, State};
-use crate::rules::retraction_impact::{RetractionImpact, RetractionWarning};
-use evidence::reading::Outcome;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
-
 mod absence;
 pub mod action_status;
 pub mod alert;
@@ -20,13 +12,13 @@ mod dispute;
 pub mod drafts;
 mod duplicates;
 mod effect;
-mod effect_windows;
+pub mod effect_windows;
 pub mod episodes;
 pub mod evidence_title;
 mod feed;
 mod finding_links;
 mod fixes;
-pub(crate) mod impact;
+pub mod impact;
 pub mod kafka_defaults;
 mod kafka_pages;
 mod key_times;
@@ -37,7 +29,7 @@ mod prediction;
 pub mod recovery_proof;
 mod relevance;
 pub mod resolution;
-pub(crate) mod retraction_impact;
+pub mod retraction_impact;
 mod ruling;
 pub mod scope;
 pub mod stale;
@@ -45,21 +37,60 @@ pub mod steps;
 pub mod summary;
 pub mod supplier;
 mod support;
-mod test_result;
+pub mod test_result;
 pub mod titles;
 pub mod verdict_sentence;
+
+pub use relevance::related_entries;
+
+pub use relevance::RelatedEntry;
+
+pub use fixes::has_lost_hypothesis;
+
+pub use finding_links::FindingLink;
+
+pub use finding_links::list_links;
+
+pub use dispute::list_disputes_of;
+
+pub use effect::latest_possible_time;
+
+pub use relevance::are_alike;
+
+pub use leading::contributing_factors;
+
+pub use fixes::list_done_actions;
+
+pub use key_times::find_relapse;
+
+pub use key_times::find_past_end;
+
+pub use dispute::mark_dispute;
+
+pub use support::supporting_evidence;
+
+pub use leading::describe_objections;
+
+pub use dispute::DISPUTED_BASIS;
+
+pub use support::supporting_findings;
+
+pub use dispute::list_disputes;
+
+pub use support::evidence_behind;
+
+pub use test_result::choose_result;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
 pub use dispute::find_dispute;
-pub(crate) use dispute::{DISPUTED_BASIS, list_disputes, list_disputes_of, mark_dispute};
 pub(crate) use duplicates::find_similar;
 pub use duplicates::likely_duplicate;
 pub use effect::{
     SeriesChange, Unmeasured, Verdict, compare_series, current_verdict, describe_change,
     describe_change_plainly, describe_effect, effect_title, format_measured, verdict_of,
 };
-pub(crate) use effect::{early_verdict, latest_possible_time, measured_verdict, stated_afterwards};
+pub(crate) use effect::{early_verdict, measured_verdict, stated_afterwards};
 pub use effect_windows::{
     MeasurementStage, effect_windows, find_next_action, lookback_secs, measured_windows,
     measurement_stage,
@@ -67,39 +98,40 @@ pub use effect_windows::{
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
 pub(crate) use finding_links::linked_findings;
-pub(crate) use finding_links::{FindingLink, list_links};
 pub use finding_links::{backing_findings, explain_ruling_out, find_flaw, ruling_findings};
 pub use fixes::{are_fixes_drafted, list_fixes};
-pub(crate) use fixes::{has_lost_hypothesis, list_done_actions};
 pub use impact::{
     ImpactPeriod, find_impact_span, find_onset_of, list_further_onset_events, list_impact_periods,
 };
 pub use kafka_pages::{shows_kafka_views, uses_kafka};
 pub use key_times::{KeyTimes, find_key_times};
-pub(crate) use key_times::{find_past_end, find_relapse};
-pub(crate) use leading::contributing_factors;
+pub(crate) use leading::list_open_contradictions;
 pub use leading::{
     CausalRole, causal_role, is_candidate, leading_hypothesis, root_cause, root_causes,
 };
-pub(crate) use leading::{describe_objections, list_open_contradictions};
 pub use milestone::{
     MilestoneTime, may_be_mitigated, milestone_times, missing_milestones, onset, state_since,
 };
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
-pub(crate) use relevance::{RelatedEntry, are_alike, related_entries};
 pub use relevance::{incident_start, is_change};
 pub use ruling::{
     Dismissal, DismissalKind, SupportConflict, find_dismissal, find_reopening,
     find_support_conflict, list_support_conflicts, ruled_out_at,
 };
-pub(crate) use support::{
-    evidence_behind, findings_of, list_linked_support, supporting_evidence, supporting_findings,
-};
 pub use support::{
     explanations, find_newest_run, other_results, supporting_results, symptom_results,
 };
+pub(crate) use support::{findings_of, list_linked_support};
+pub(crate) use test_result::predates;
 pub use test_result::{TestCount, TestResult, count_tests, passed_tests, test_result};
-pub(crate) use test_result::{choose_result, predates};
+
+use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
+use crate::model::event::Observed;
+use crate::model::state::{Answered, Finding, Hypothesis, RefuterTest, State};
+use crate::rules::retraction_impact::{RetractionImpact, RetractionWarning};
+use evidence::reading::Outcome;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// There is deliberately no "confirmed" state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -3,16 +3,6 @@
 //! A subject's file has its events, its part of the state, and every exhaustive match over those events.
 //! Its module `commands` has its commands, their rule of access, and `decide`. This file only dispatches.
 
-use crate::access::authorization::Rule;
-use crate::decide::{Context, Decision};
-use crate::model::command::Command;
-use crate::model::event::Event;
-use crate::model::refusal::Refusal;
-use crate::model::state::{Stamp, State};
-use crate::model::synopsis::Synopsis;
-use crate::model::wording::{Row, Wording};
-use crate::replay::apply::Touched;
-
 pub mod action;
 pub mod alert;
 pub mod evidence;
@@ -26,6 +16,16 @@ pub mod report;
 pub mod retraction;
 pub mod team;
 pub mod timeline;
+
+use crate::access::authorization::Rule;
+use crate::decide::{Context, Decision};
+use crate::model::command::Command;
+use crate::model::event::Event;
+use crate::model::refusal::Refusal;
+use crate::model::state::{Stamp, State};
+use crate::model::synopsis::Synopsis;
+use crate::model::wording::{Row, Wording};
+use crate::replay::apply::Touched;
 
 macro_rules! dispatch_events {
     ($($subject:ident => $module:ident::$event:ident,)*) => {
@@ -44,7 +44,7 @@ macro_rules! dispatch_events {
             }
 
             /// The event's row in the list of changes. `None` for minor events.
-            pub(crate) fn describe(&self, wording: &Wording<'_>) -> Option<Row> {
+            pub fn describe(&self, wording: &Wording<'_>) -> Option<Row> {
                 match self {
                     $(Self::$subject(event) => event.describe(wording),)*
                 }

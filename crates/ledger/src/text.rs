@@ -3,27 +3,37 @@
 //! Pages and exports share one parser. It never fails, raw HTML stays text, links are limited to
 //! HTTP and HTTPS, and images to the incident's own evidence.
 
+pub mod document;
+pub mod figure;
+mod html;
+pub mod lead;
+mod log_line;
+mod markdown;
+pub mod scan;
+pub mod tokens;
+
+pub use markdown::write_markdown;
+
+pub use html::write_html;
+
+pub use markdown::code_block;
+
+pub use markdown::code_span;
+
+pub use markdown::markdown_table;
+
+pub use markdown::to_source;
+
+pub use html::{Resolver, to_html, to_inline_html};
+pub use lead::{abridge, drop_citations, headline, lead, skip_cited_lines};
+pub(crate) use log_line::summarize_log_line;
+pub use markdown::{escape_markdown, to_markdown};
+pub use safe_html::{escape_html, printable};
+
 use crate::id::{AnyId, EvidenceId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use tokens::{Element, Token, tokenize};
-
-pub(crate) mod document;
-pub mod figure;
-mod html;
-mod lead;
-mod log_line;
-mod markdown;
-pub(crate) mod scan;
-pub(crate) mod tokens;
-
-pub(crate) use html::write_html;
-pub use html::{Resolver, to_html, to_inline_html};
-pub use lead::{abridge, drop_citations, headline, lead, skip_cited_lines};
-pub(crate) use log_line::summarize_log_line;
-pub(crate) use markdown::{code_block, code_span, markdown_table, to_source, write_markdown};
-pub use markdown::{escape_markdown, to_markdown};
-pub use safe_html::{escape_html, printable};
 
 /// Markdown source. It is sent unparsed and parsed when rendered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +63,7 @@ impl fmt::Display for Citation {
 
 /// A citation as it is written, which may name a range of lines (`E-28:4-9`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Cited {
+pub struct Cited {
     pub id: AnyId,
     pub line: Option<u32>,
     /// The end of a range.
@@ -200,6 +210,6 @@ fn truncate_words(text: &str, limit: usize) -> String {
 }
 
 /// Reduces Markdown to one line without blocks, so that it can be combined with other text.
-pub(crate) fn single_line(text: &str) -> String {
+pub fn single_line(text: &str) -> String {
     if tokens::is_plain(text) { text.to_owned() } else { to_source(&tokens::tokenize_line(text)) }
 }

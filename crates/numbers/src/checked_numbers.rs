@@ -30,16 +30,16 @@ mod subject;
 #[cfg(test)]
 mod testing;
 
-pub use analysis_base::framework::series_citations::{Pin, has_measurements};
+pub use analysis::framework::series_citations::{Pin, has_measurements};
 pub use citations::{Support, list_claims, list_claims_of};
 pub use index::{Index, Typed};
 
-use analysis_base::framework::series_citations::extract;
-use api::numbers::{CheckedNumber, NumberStatus, Offer, Origin, Reason, TracedNumber};
+use analysis::framework::series_citations::extract;
 use claims::measurement::{Extracted, Measurement};
 use ledger::id::EvidenceId;
 use quote::Quotes;
 use search::Search;
+use service_types::numbers::{CheckedNumber, NumberStatus, Offer, Origin, Reason, TracedNumber};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -4,7 +4,6 @@ use super::evaluate::{Coverage, Measurement};
 use super::files::find_busiest_period;
 use super::plan::MAX_TITLE_CHARS;
 use super::{Check, FileMeasure, PlannedCheck, Playbook};
-use analysis_base::log_explorer::LogScope;
 use evidence::display::format_count;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Line, Reading, Total};
@@ -16,6 +15,7 @@ use ledger::model::state::State;
 use ledger::rules::kafka_defaults::is_default_filter;
 use ledger::rules::scope::{Extent, Scope};
 use ledger::text::one_line;
+use log_explorer::LogScope;
 use serde_json::json;
 use std::collections::BTreeMap;
 

@@ -1,15 +1,15 @@
 //! Writes the queries of playbook checks for the metrics that a source has.
 
 use super::{Playbook, metric_pattern};
-use analysis_base::framework::metric_lookup::{parse_matchers, refuse_failed_lookup};
-use analysis_base::framework::registry::{Lookup, Source, refuse};
-use api::error::ApiError;
-use api::playbooks::RunChecksRequest;
+use analysis::framework::metric_lookup::{parse_matchers, refuse_failed_lookup};
+use analysis::framework::registry::{Lookup, Source, refuse};
 use evidence::query::{Query, promql};
 use evidence::time::default_step;
 use kafka_analysis::clusters::check_one_cluster;
 use ledger::model::linked_runs::PlaybookCheck;
 use ledger::text::one_line;
+use service_types::error::ApiError;
+use service_types::playbooks::RunChecksRequest;
 
 pub(super) const MAX_TITLE_CHARS: usize = 59;
 const MAX_POINTS: u32 = 1_000;

@@ -2,10 +2,8 @@
 //! `tests/counts/instructions.test.mjs` counts the instructions of [`run_counted`].
 #![expect(clippy::expect_used, reason = "a test program fails by panicking")]
 
-use analysis_base::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
-use analysis_base::framework::views::ResultView;
-use api::changes::Windows;
-use api::error::ApiError;
+use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
+use analysis::framework::views::ResultView;
 use async_trait::async_trait;
 use evidence::query::{Query, Statement};
 use evidence::telemetry::Roles;
@@ -22,6 +20,8 @@ use scan::changes::{
 };
 use scan::traces::TracesView;
 use serde_json::{Value, json};
+use service_types::changes::Windows;
+use service_types::error::ApiError;
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::hint::black_box;
@@ -101,7 +101,7 @@ struct TraceSearch {
 
 impl TraceSearch {
     fn new(windows: Windows, response: Vec<u8>) -> Self {
-        let search = Statement::new(api::traces::NAME, "")
+        let search = Statement::new(service_types::traces::NAME, "")
             .try_with(BASELINE_SETTING, &windows.baseline)
             .expect("a baseline");
         let run = Run {

@@ -65,17 +65,17 @@ pub use view::health::HealthLead;
 pub use word::log_sentence::describe as describe_pattern;
 pub use word::wording::format_figure;
 
-use analysis_base::framework::registry::{Analysis, Context, Source, with_details};
-use analysis_base::framework::scan_scope::resolve_scope;
-use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
-use api::changes::{NAME, PatternLead, SCOPE_OPTION, ScanStatus, ServicesView};
-use api::error::ApiError;
-use api::records::RunStarted;
+use analysis::framework::registry::{Analysis, Context, Source, with_details};
+use analysis::framework::scan_scope::resolve_scope;
 use async_trait::async_trait;
 use evidence::time::Window;
 use interpret::interpretation;
+use ledger::claim::Claim;
 use ledger::model::state::{Evidence, State};
-use ledger::proof::Claim;
+use service_types::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
+use service_types::changes::{NAME, PatternLead, SCOPE_OPTION, ScanStatus, ServicesView};
+use service_types::error::ApiError;
+use service_types::records::RunStarted;
 
 /// Knows one kind of system, and adds to the list of leads. The scan itself knows none.
 #[async_trait]
@@ -115,7 +115,7 @@ impl Analysis for ChangesAnalysis {
         let scope = resolve_scope(source, &request)?;
         let started = if source.has_metrics() {
             source.submit("", scan.to_query()?).await?
-        } else if source.has_language(api::traces::NAME) {
+        } else if source.has_language(service_types::traces::NAME) {
             crate::traces::submit(source, scan.windows, scope.as_ref()).await?
         } else {
             source.compare_logs(scan.windows, &scope.unwrap_or_default()).await?

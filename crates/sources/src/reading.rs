@@ -2,12 +2,12 @@
 
 use crate::connectors::{ResponseRef, find_for_query};
 use crate::fetch::Response;
-use evidence::kafka::reduce_to_measurement;
 use evidence::query::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reading, Remark, Summary};
 use evidence::responses::tool_reply::fit_query;
 use evidence::time::{Window, duration_text};
+use kafka::reduce_to_measurement;
 
 /// A result must show a spike of this length, or else say that it may not.
 const SPIKE_SECS: u64 = 600;

@@ -23,7 +23,7 @@ use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
 use ledger::id::{BlobId, LedgerId};
 use ledger::model::event::{BlobRef, Event, EvidenceEvent, IncidentEvent};
-use ledger::post_mortem::published::StoredVersion;
+use ledger::model::publication::StoredVersion;
 use serde::{Deserialize, Serialize};
 use std::collections::{HashMap, HashSet};
 use std::io;

@@ -6,10 +6,10 @@
 use crate::StoreError;
 use crate::sql::{Database, sql};
 use ledger::id::{AnyId, BlobId, LedgerId};
-use ledger::view::chip::Chip;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
+use views::chip::Chip;
 
 /// Restricts `summaries s` to the current ones of build `$1`.
 macro_rules! only_current {

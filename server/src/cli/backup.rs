@@ -5,7 +5,7 @@ use super::storage::StorageOptions;
 use super::transfer::{create_progress_printer, explain};
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use clap::Args;
-use engine::audit::{AuditAction, Entry, record};
+use core_services::audit::{AuditAction, Entry, record};
 use evidence::display::format_count;
 use sources::clock::Clock;
 use std::path::PathBuf;

@@ -1,6 +1,6 @@
 //! Error reports of the command line.
 
-use engine::access::auth::AuthError;
+use core_services::auth::AuthError;
 use regex::Regex;
 use std::borrow::Cow;
 use std::error::Error;

@@ -6,12 +6,11 @@ use super::storage::StorageOptions;
 use super::token::{build_engine, explain};
 use crate::http::export::Format;
 use clap::Args;
-use engine::audit::{AuditAction, Entry, record};
-use engine::exports::require_internal;
+use core_services::audit::{AuditAction, Entry, record};
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::id::Slug;
 use ledger::model::event::Profile;
-use ledger::post_mortem::Appendix;
+use ledger::model::publication::Appendix;
 use ledger::replay::apply::fold;
 use ledger_format::decode;
 use sources::clock::Clock;
@@ -19,6 +18,7 @@ use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
 use store::bundle::{load_outline, read_all, stream_bundle};
+use workflows::exports::require_internal;
 
 const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 

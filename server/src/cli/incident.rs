@@ -3,13 +3,14 @@
 use super::error::CliError;
 use super::storage::StorageOptions;
 use super::token::{explain, open_engine, print_result};
-use api::error::ApiError;
-use api::services::RedactionService;
 use clap::{Args, Subcommand};
-use engine::{Engine, command_line_session};
+use core_services::access::command_line_session;
+use engine::Engine;
 use evidence::display::format_size;
 use ledger::id::Slug;
 use ledger::model::refusal::RefusalKind;
+use service_types::error::ApiError;
+use services::RedactionService;
 use std::io;
 use store::DataFolder;
 

@@ -25,7 +25,7 @@ pub(super) struct Arguments {
 
 pub(super) async fn run(Arguments { server, token }: Arguments) -> Result<u8, CliError> {
     store::tls::install_provider();
-    automation::run_stdio_bridge(&server, &token).await.map(|()| EXIT_SUCCESS).map_err(|error| {
+    public_api::run_stdio_bridge(&server, &token).await.map(|()| EXIT_SUCCESS).map_err(|error| {
         let hint = "Give http://HOST:PORT with --server, and start this from an MCP client.";
         CliError::new(format!("could not forward MCP messages to {server}"), &error, hint)
     })

@@ -194,6 +194,6 @@ fn parse_kind(text: &str) -> Result<InputKind, String> {
 }
 
 fn parse_zone(text: &str) -> Result<Zone, &'static str> {
-    read_zone(text, |name| engine::find_zone(name, Clock::system().now()))
+    read_zone(text, |name| core_services::requests::zones::zone(name, Clock::system().now()))
         .ok_or("write an offset such as +02:00, or a name such as Europe/Berlin")
 }

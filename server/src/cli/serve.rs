@@ -35,7 +35,7 @@ pub(super) struct Arguments {
     #[command(flatten)]
     sources: SourceUrls,
     /// Largest file that can be uploaded, in MiB
-    #[arg(long, default_value_t = engine::DEFAULT_MAX_FILE_MIB, value_name = "N")]
+    #[arg(long, default_value_t = core_services::files::upload::DEFAULT_MAX_FILE_MIB, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..))]
     max_file_mib: u32,
     #[command(flatten)]

@@ -6,9 +6,9 @@ use super::read::read_input;
 use super::storage::StorageOptions;
 use super::token::{build_engine, explain};
 use clap::{Args, Subcommand};
-use engine::access::auth::{Auth, AuthError, NewPerson};
-use engine::audit::system_ledger::append;
-use engine::audit::{AuditAction, Entry, record};
+use core_services::audit::system_ledger::append;
+use core_services::audit::{AuditAction, Entry, record};
+use core_services::auth::{Auth, AuthError, NewPerson};
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::model::system_event::SystemEvent;
@@ -312,8 +312,11 @@ async fn add_account(add: Add) -> Result<(), CliError> {
     let added = Auth::new(storage.people()).add_person(new, &password, now).await;
     let logged = match &added {
         Ok(actor) => {
-            let entry =
-                Entry::account_created(&engine::requests::ids::SYSTEM.into(), actor, add.admin);
+            let entry = Entry::account_created(
+                &core_services::requests::ids::SYSTEM.into(),
+                actor,
+                add.admin,
+            );
             record(&storage.people(), now, entry).await;
             append(&*storage.ledgers(), now, &SystemEvent::PersonAdded { actor: actor.clone() })
                 .await

@@ -9,19 +9,20 @@ mod colleagues;
 mod remedies;
 
 use super::cluster::{Cluster, DRILL_APP_LOGS, DRILL_BROKER_LOGS, DRILL_METRICS};
-use api::caller::Session;
-use api::error::ApiError;
-use engine::alerts::Alerts;
-use engine::{Engine, failed};
+use core_services::failed;
+use engine::Engine;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::model::command::{NewIncident, NewStream};
 use ledger::model::drill::DrillRecord;
 use ledger::model::state::State;
+use service_types::error::ApiError;
+use services::caller::Session;
 use simulator::drill::Drill;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::sync::Mutex;
+use workflows::alerts::Alerts;
 
 /// The demo user who coordinates every drill.
 const COORDINATOR: &str = "demo-coordinator";

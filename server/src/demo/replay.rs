@@ -9,7 +9,7 @@ mod episodes;
 mod forms;
 
 use super::story::{Entry, FORM, Place};
-use engine::{compare_windows, series_of};
+use core_services::results::effects::{compare_windows, series_of};
 use evidence::query::Query;
 use evidence::reading::{Reading, Series};
 use evidence::time::Micros;
@@ -25,9 +25,8 @@ use ledger::model::trap::RaisedTrap;
 use ledger::replay::apply::apply;
 use ledger_format::{Envelope, GENESIS, Record, TooLarge, decode, seal};
 use sha2::{Digest, Sha256};
-use sources::Sources;
-use sources::parse_response;
 use sources::recording::Recording;
+use sources::{Sources, parse_response};
 use traps::{QueryResult, Tree};
 
 /// The incident produced by a replay.

@@ -1,14 +1,15 @@
 //! The ticket shop's incident, which visitors find unsolved. Its sources show the third minute after the page.
 
 use super::{DemoError, ReplayedIncident, Script, replay_scripts};
-use api::error::ApiError;
-use api::records::UNSOLVED_DEMO_SLUG;
-use api::services::AlertService;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::Response;
-use engine::{Engine, failed};
+use core_services::failed;
+use engine::Engine;
 use ledger::id::{LedgerId, Slug};
+use service_types::error::ApiError;
+use service_types::records::UNSOLVED_DEMO_SLUG;
+use services::AlertService;
 use sources::recording::Recording;
 use std::sync::Arc;
 

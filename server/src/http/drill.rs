@@ -4,15 +4,15 @@ use super::evidence::error_response;
 use super::guard::SESSION_COOKIE;
 use super::sso::set_cookie;
 use crate::demo::drill::Drills;
-use api::backend::find_user_agent;
-use api::error::ApiError;
-use api::services::AccountService;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::{Extension, Form};
 use engine::Engine;
 use serde::Deserialize;
+use service_types::error::ApiError;
+use services::AccountService;
+use services::backend::find_user_agent;
 use std::sync::Arc;
 
 #[derive(Deserialize)]

@@ -1,18 +1,18 @@
 //! Serves raw evidence, charts and CSV tables.
 
 use super::AppState;
-use api::caller::Session;
-use api::charts::{ChartRequest, LeadershipChartRequest};
-use api::error::ApiError;
 use axum::Extension;
 use axum::body::{Body, Bytes};
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use engine::renderer::{to_standalone_svg, to_themed_svg};
+use core_services::renderer::{to_standalone_svg, to_themed_svg};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::model::refusal::RefusalKind;
+use service_types::charts::{ChartRequest, LeadershipChartRequest};
+use service_types::error::ApiError;
+use services::caller::Session;
 use std::io;
 
 /// Serves a stored body. Everything but images is sandboxed plain text, so HTML cannot run.
@@ -24,8 +24,8 @@ pub async fn raw(
     let found = async {
         let (declared_type, mut chunks) =
             state.engine.reports.download_raw(&session, &slug, id).await?;
-        let first = chunks.try_next().await.map_err(engine::failed)?.unwrap_or_default();
-        let media_type = engine::detect_image_type(&first)
+        let first = chunks.try_next().await.map_err(core_services::failed)?.unwrap_or_default();
+        let media_type = core_services::files::images::detect_image_type(&first)
             .filter(|detected| *detected == declared_type)
             .unwrap_or("text/plain; charset=utf-8");
         Ok::<_, ApiError>((media_type, stream_download(stream::iter([Ok(first)]).chain(chunks))))
@@ -150,7 +150,7 @@ fn option_response(json: String) -> Response {
 pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(
     chunks: impl Stream<Item = io::Result<Chunk>> + Send + 'static,
 ) -> Body {
-    Body::from_stream(chunks.map_err(engine::failed))
+    Body::from_stream(chunks.map_err(core_services::failed))
 }
 
 /// Responds with the attachment `{name}.csv`.

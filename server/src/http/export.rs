@@ -2,20 +2,20 @@
 
 use super::AppState;
 use super::evidence::{error_response, stream_download};
-use api::caller::Session;
-use api::error::ApiError;
-use api::playbooks::RunSelection;
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use engine::exports::{ExportFormat, ExportRequest, ExportedFile, require_internal};
 use ledger::id::{Slug, StreamKey};
 use ledger::model::event::Profile;
+use ledger::model::publication::Appendix;
 use ledger::model::refusal::{Refusal, RefusalKind};
-use ledger::post_mortem::Appendix;
 use serde::{Deserialize, Deserializer, de};
+use service_types::error::ApiError;
+use service_types::playbooks::RunSelection;
+use services::caller::Session;
+use workflows::exports::{ExportFormat, ExportRequest, ExportedFile, require_internal};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {

@@ -4,14 +4,14 @@ use super::{
     AppState,
     evidence::{error_response, status_of},
 };
-use api::backend::find_cookie;
-use api::caller::Session;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
-use engine::access::Access;
+use core_services::access::Access;
+use services::backend::find_cookie;
+use services::caller::Session;
 
 /// The name of the session cookie; `app` sets it on signing in.
 pub(super) const SESSION_COOKIE: &str = "inquest";

@@ -1,14 +1,14 @@
 //! Completion of metrics, labels and fields for the query editor.
 
 use super::{AppState, evidence::error_response};
-use api::caller::Session;
-use api::error::ApiError;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use ledger::id::{Slug, StreamKey};
 use serde::Deserialize;
+use service_types::error::ApiError;
+use services::caller::Session;
 use sources::CompletionRequest;
 
 #[derive(Deserialize)]

@@ -10,7 +10,7 @@ use axum::Router;
 use axum::extract::Request;
 use axum::middleware::{self, Next};
 use axum::response::Response;
-use engine::failed;
+use core_services::failed;
 use futures::FutureExt;
 use futures::future::{BoxFuture, LocalBoxFuture};
 use leptos::prelude::Owner;

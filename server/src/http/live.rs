@@ -1,19 +1,19 @@
 //! Live delivery: the state once, then every event after it, in order, without gaps.
 
 use super::{AppState, evidence::error_response, guard::session_token};
-use api::caller::Session;
-use api::error::ApiError;
 use app::live::HEARTBEAT_INTERVAL;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::response::sse::{Event, KeepAlive, Sse};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
-use engine::{Subscription, SubscriptionEnd};
+use core_services::reading::subscription::{Subscription, SubscriptionEnd};
 use futures::Stream;
 use ledger::id::Slug;
 use ledger::model::actor::Names;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
+use services::caller::Session;
 use std::collections::HashMap;
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -1,13 +1,13 @@
 //! Serves an incident's event log in chunks, for historical views.
 
 use super::{AppState, evidence::error_response};
-use api::caller::Session;
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use ledger::id::Slug;
 use serde::Deserialize;
+use services::caller::Session;
 
 const CHUNK_EVENTS: u32 = 2_000;
 

@@ -29,12 +29,12 @@ use axum::response::Response;
 use axum::routing::{get, post, put};
 use axum::{Extension, Router, middleware};
 use engine::Engine;
-use ledger::post_mortem::SectionTemplate;
 use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
 use leptos_axum::{
     AxumRouteListing, LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context,
 };
+use report::SectionTemplate;
 use sources::config::AutomationConfig;
 use std::sync::{Arc, OnceLock};
 use tokio::sync::watch;
@@ -90,7 +90,7 @@ pub(crate) fn build_router(
     drills: Option<Arc<Drills>>,
     stopped: watch::Receiver<bool>,
 ) -> Router {
-    let automation = automation::router(&engine, config, stopped.clone());
+    let automation = public_api::router(&engine, config, stopped.clone());
     isolation::install_executor();
     let leptos = LeptosOptions::builder()
         .output_name("inquest")
@@ -203,7 +203,7 @@ async fn not_found<View: IntoView + 'static>(
 }
 
 fn allows_compression(_: StatusCode, _: Version, _: &HeaderMap, extensions: &Extensions) -> bool {
-    extensions.get::<automation::Uncompressed>().is_none()
+    extensions.get::<public_api::Uncompressed>().is_none()
 }
 
 fn header_layer(name: HeaderName, value: &'static str) -> SetResponseHeaderLayer<HeaderValue> {

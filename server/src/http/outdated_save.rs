@@ -2,9 +2,6 @@
 //! that was posted without JavaScript.
 
 use super::FORM_BYTES;
-use api::caller::Session;
-use api::error::ApiError;
-use api::services::IncidentService;
 use axum::Json;
 use axum::body::{Body, to_bytes};
 use axum::extract::{Request, State};
@@ -18,6 +15,9 @@ use evidence::display::capitalize;
 use ledger::id::Slug;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use openidconnect::url::form_urlencoded;
+use service_types::error::ApiError;
+use services::IncidentService;
+use services::caller::Session;
 
 /// The field in which a form says how many redactions its page has seen.
 const REDACTIONS: &str = "redactions";

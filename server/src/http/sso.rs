@@ -6,20 +6,20 @@
 use super::evidence::error_response;
 use super::guard::{SESSION_COOKIE, encode, session_token};
 use crate::oidc::{Proof, Provider};
-use api::backend::{find_cookie, find_user_agent};
-use api::error::ApiError;
-use api::services::AccountService;
-use api::sign_in::{SSO_PATH, SsoFailure, to_local_path};
 use axum::Extension;
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, HeaderName, header};
 use axum::response::{AppendHeaders, IntoResponse, Redirect, Response};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
+use core_services::audit::Entry;
+use core_services::auth::SsoRefusal;
 use engine::Engine;
-use engine::access::auth::SsoRefusal;
-use engine::audit::Entry;
 use ledger::id::ActorId;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
+use service_types::sign_in::{SSO_PATH, SsoFailure, to_local_path};
+use services::AccountService;
+use services::backend::{find_cookie, find_user_agent};
 use std::sync::Arc;
 
 const ATTEMPT_COOKIE_PREFIX: &str = "inquest-sso-";

@@ -1,12 +1,12 @@
 //! Corrects the HTTP status of server function errors, which Leptos always reports as 500.
 
 use super::evidence::status_of;
-use api::error::ApiError;
 use axum::body::{Body, to_bytes};
 use axum::extract::Request;
 use axum::http::StatusCode;
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
+use service_types::error::ApiError;
 
 /// Larger than any serialized [`ApiError`].
 const ERROR_BYTES: usize = 256 * 1024;

@@ -2,17 +2,17 @@
 
 use super::AppState;
 use super::evidence::{csv_response, error_response, svg_response};
-use api::caller::Session;
-use api::error::ApiError;
 use axum::Extension;
 use axum::extract::{Path, Query, State};
 use axum::response::Response;
-use engine::exports::csv::{escape_formula, write_rows};
-use engine::renderer::add_caption;
+use core_services::renderer::add_caption;
 use ledger::id::Slug;
-use ledger::timeline::Revision;
-use ledger::view::timeline::{TimelineParams, TimelineRow, draw_standalone, entries};
+use service_types::error::ApiError;
+use services::caller::Session;
 use std::collections::BTreeMap;
+use views::timeline::{TimelineParams, TimelineRow, draw_standalone, entries};
+use views::timeline_drawing::Revision;
+use workflows::exports::csv::{escape_formula, write_rows};
 
 /// The same query parameters as the timeline page.
 type QueryPairs = Query<BTreeMap<String, String>>;

@@ -1,17 +1,17 @@
 //! Receives files from scripts and webhooks, and images from the clipboard.
 
 use super::{AppState, evidence::error_response, guard::bearer_token};
-use api::caller::Session;
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use engine::{NewUpload, UploadError, UploadReceipt};
+use core_services::files::upload::{NewUpload, UploadError, UploadReceipt};
 use futures::{StreamExt, TryStreamExt};
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::model::event::TimelineEntryKind;
 use serde::Deserialize;
+use services::caller::Session;
 
 #[derive(Deserialize)]
 pub struct UploadParams {
@@ -67,7 +67,7 @@ pub async fn upload(
         .and_then(|value| value.to_str().ok())
         .unwrap_or("application/octet-stream");
     let upload = NewUpload {
-        command_id: params.command_id.unwrap_or_else(engine::requests::ids::command),
+        command_id: params.command_id.unwrap_or_else(core_services::requests::ids::command),
         stream,
         name: params.name,
         title: params.title,

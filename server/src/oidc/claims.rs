@@ -1,12 +1,12 @@
 //! Reads names and groups from verified claims.
 
-use api::sign_in::SsoFailure;
 use openidconnect::core::{
     CoreGenderClaim, CoreJweContentEncryptionAlgorithm, CoreJwsSigningAlgorithm,
 };
 use openidconnect::{AdditionalClaims, IdToken};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use service_types::sign_in::SsoFailure;
 
 /// Keeps the claims that the standard does not define.
 #[derive(Clone, Debug, Serialize, Deserialize)]

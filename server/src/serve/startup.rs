@@ -3,7 +3,7 @@
 use super::{Flags, Options, ServeError};
 use crate::demo::cluster::Cluster;
 use crate::http::build_id;
-use engine::access::auth::Auth;
+use core_services::auth::Auth;
 use engine::{Engine, Parts};
 use playbooks::{Playbook, load_folder};
 use scan::changes::{CustomEntries, DeclaredScopes};

@@ -1,8 +1,9 @@
 //! Starts and stops the engine's loops and the chat's notifier.
 
 use super::ServeError;
-use automation::Notifier;
-use engine::{Engine, Loops};
+use core_services::tasks::rounds::Loops;
+use engine::Engine;
+use public_api::Notifier;
 use sources::config::AutomationConfig;
 use std::io;
 use std::time::Duration;

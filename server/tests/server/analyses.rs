@@ -1,15 +1,12 @@
 //! An analysis that is registered from outside the engine works through a page, REST and MCP.
 
-use analysis_base::framework::registry::{Analysis, Context, RegistrationError, Source};
-use analysis_base::framework::selection::{query_of, series_of};
-use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest, ResultTable};
-use api::caller::Session;
-use api::error::ApiError;
-use api::records::{AgentRole, NewToken, RunStarted, TokenScope};
+use analysis::framework::registry::{Analysis, Context, RegistrationError, Source};
+use analysis::framework::selection::{query_of, series_of};
 use async_trait::async_trait;
-use engine::access::auth::{Auth, NewPerson};
-use engine::requests::ids;
-use engine::{Engine, Parts, Registry};
+use core_services::analyzer::registry::Registry;
+use core_services::auth::{Auth, NewPerson};
+use core_services::requests::ids;
+use engine::{Engine, Parts};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
@@ -17,6 +14,11 @@ use ledger::model::linked_runs::AnalysisRun;
 use ledger::model::state::State;
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::{Value, json};
+use service_types::analyses::{AnalysisResult, Descriptor, Params, QueryRequest, ResultTable};
+use service_types::error::ApiError;
+use service_types::records::{AgentRole, NewToken, RunStarted, TokenScope};
+use services::caller::Session;
+use services::{MemberService, WriteService};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::Config;

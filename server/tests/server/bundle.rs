@@ -3,9 +3,9 @@
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::state::State;
-use ledger::post_mortem::post_mortem;
 use ledger::replay::apply::fold;
 use ledger_format::decode;
+use report::post_mortem;
 use server::demo;
 use store::blobs::{BlobIdentity, BlobStore, FileBlobStore};
 use store::bundle::{Bundle, BundleError, bundle, find_problems, import, read_all};

@@ -5,7 +5,7 @@ use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::http::{HeaderMap, Method, StatusCode};
 use axum::routing::{any, get};
-use engine::access::auth::{Auth, SignIn};
+use core_services::auth::{Auth, SignIn};
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::event::{Event, EvidenceEvent, IncidentEvent, Material};

@@ -2,10 +2,8 @@
 
 mod view;
 
-use api::caller::Session;
-use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
-use engine::access::auth::{Auth, NewPerson};
-use engine::requests::ids;
+use core_services::auth::{Auth, NewPerson};
+use core_services::requests::ids;
 use engine::{Engine, Parts};
 use evidence::query::{Query, Statement};
 use evidence::reading::Data;
@@ -14,6 +12,9 @@ use ledger::id::Slug;
 use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream};
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
+use service_types::records::{AgentRole, NewToken, RedactForm, TokenScope};
+use services::caller::Session;
+use services::{MemberService, RedactionService, WriteService};
 use sources::clock::Clock;
 use sources::config::{Config, ConfigError, SourceConfig, SourceOptionsMap};
 use sources::connectors::{

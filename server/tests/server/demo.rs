@@ -1,8 +1,6 @@
 //! The demo incident follows the ledger's rules and matches the incident report it is based on.
 
-use api::caller::Session;
-use api::records::Me;
-use engine::access::auth::Auth;
+use core_services::auth::Auth;
 use engine::{Engine, Parts};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
@@ -20,15 +18,18 @@ use ledger::replay::apply::Content;
 use ledger::rules::{
     Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of,
 };
-use ledger::view::action::{ActionPage, action_page};
 use ledger_format::{decode, verify};
 use server::demo::{self, ReplayedIncident};
+use service_types::records::Me;
+use services::AnalysisService;
+use services::caller::{Limits, Session};
 use sources::clock::Clock;
 use sources::{QueryOutcome, QueryRequest, Sources, parse_response};
 use std::sync::{Arc, LazyLock};
 use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tokio_util::sync::CancellationToken;
+use views::action::{ActionPage, action_page};
 
 static DEMO: LazyLock<ReplayedIncident> = LazyLock::new(|| demo::build_incident().unwrap());
 

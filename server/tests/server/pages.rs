@@ -4,7 +4,7 @@ mod evidence;
 mod incident;
 mod overview;
 
-use engine::access::auth::{Auth, NewPerson};
+use core_services::auth::{Auth, NewPerson};
 use engine::{Engine, Parts};
 use incident::NOW;
 use reqwest::StatusCode;

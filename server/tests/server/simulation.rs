@@ -6,14 +6,17 @@
 pub mod gauge;
 mod link;
 
-use api::records::{NewToken, TokenScope};
-use engine::access::auth::{Auth, NewPerson};
-use engine::{Engine, Loops, ManualTime, Parts};
+use core_services::auth::{Auth, NewPerson};
+use core_services::tasks::manual_time::ManualTime;
+use core_services::tasks::rounds::Loops;
+use engine::{Engine, Parts};
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::state::State;
 use link::Link;
 use serde_json::{Value, json};
+use service_types::records::{NewToken, TokenScope};
+use services::MemberService;
 use sources::Sources;
 use sources::config::{AutomationConfig, Config};
 use std::net::SocketAddr;
@@ -143,7 +146,7 @@ impl Server {
         let mut settings = AutomationConfig::default();
         settings.runs_first_pass = true;
         let (running, stopped) = watch::channel(false);
-        let router = automation::router(&engine, &settings, stopped);
+        let router = public_api::router(&engine, &settings, stopped);
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let server = Self {
             address: listener.local_addr().unwrap(),

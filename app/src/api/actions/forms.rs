@@ -1,9 +1,9 @@
 //! The endpoints of the dialogs that give an action an assignee, a hypothesis or a chart.
 
-use api::error::ApiError;
 use ledger::id::{ActionId, CommandId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::{parse_effect, record_action};
@@ -12,10 +12,6 @@ use crate::api::load_snapshot;
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, invalid, non_blank, parse_id, request_context};
 #[cfg(feature = "ssr")]
-use api::actions::{MeasurementSteps, cite_hypothesis};
-#[cfg(feature = "ssr")]
-use api::batch::Batch;
-#[cfg(feature = "ssr")]
 use ledger::id::{ActorId, AnyId, EvidenceId};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{ActionCommand, Command};
@@ -23,6 +19,10 @@ use ledger::model::command::{ActionCommand, Command};
 use ledger::model::event::{Direction, Effect};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use services::actions::{MeasurementSteps, cite_hypothesis};
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 /// The `chart` that stands for the alert's chart, with the direction in which the alert recovers.
 pub(crate) const ALERT_CHART: &str = "alert";

@@ -6,9 +6,6 @@ use super::{
 };
 use crate::api::actions::forms::find_alert_effect;
 use crate::api::request::{execute, invalid, parse_event_time, parse_id, request_context};
-use api::actions::{MeasurementSteps, cite_hypothesis};
-use api::batch::Batch;
-use api::error::ApiError;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{ActionId, AnyId, CommandId, HypothesisId, Slug};
 use ledger::model::command::{
@@ -18,6 +15,9 @@ use ledger::model::command::{
 use ledger::model::state::{Action, State};
 use ledger::rules::resolution::parse_period;
 use ledger::rules::summary::{SummaryTexts, find_kept_status, quote_item};
+use service_types::error::ApiError;
+use services::actions::{MeasurementSteps, cite_hypothesis};
+use services::batch::Batch;
 
 /// An action that is first recorded when it is named as a fix.
 pub(super) struct NewFix {

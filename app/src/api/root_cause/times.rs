@@ -2,14 +2,14 @@
 
 use super::CauseTimes;
 use crate::api::request::{invalid, now, request_context, time_context};
-use api::error::ApiError;
-use api::records::ResultContent;
 use evidence::query::code::LineKind;
 use evidence::time::Micros;
 use ledger::id::{AnyId, HypothesisId, Slug};
 use ledger::model::result_views::CODE;
 use ledger::model::state::{Finding, State};
 use ledger::rules::steps::Step;
+use service_types::error::ApiError;
+use service_types::records::ResultContent;
 
 /// The steps, with the typed times on the first undated trigger and cause. `None` if both are blank.
 pub(super) fn date_steps(

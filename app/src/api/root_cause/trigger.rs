@@ -6,10 +6,6 @@
 use super::times::find_commit_time;
 use crate::api::load_snapshot;
 use crate::api::request::{invalid, now, request_context, time_context};
-use api::batch::Batch;
-use api::changes::{Event, EventKind, ServicesView};
-use api::error::ApiError;
-use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::{Command, FindingCommand};
@@ -19,6 +15,10 @@ use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{is_change, root_cause};
 use ledger::text::{escape_markdown, one_line};
 use serde::Deserialize;
+use service_types::changes::{Event, EventKind, ServicesView};
+use service_types::error::ApiError;
+use services::batch::Batch;
+use services::meaning::Meaning;
 use std::cmp::Reverse;
 
 /// Fits in a menu, and in a step even if every character is escaped.

@@ -1,9 +1,9 @@
 //! Evidence other than query results.
 
-use api::error::ApiError;
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{

@@ -1,11 +1,11 @@
 //! Findings and retractions.
 
-use api::error::ApiError;
 use ledger::id::{CommandId, FindingId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Amendment;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
@@ -13,10 +13,6 @@ use crate::api::request::{
     execute, invalid, non_blank, now, parse_any_ids, parse_evidence_ids, parse_id, parse_observed,
     parse_rank, time_context,
 };
-#[cfg(feature = "ssr")]
-use api::batch::Batch;
-#[cfg(feature = "ssr")]
-use api::meaning::{Meaning, add_impact};
 #[cfg(feature = "ssr")]
 use ledger::id::QuestionId;
 #[cfg(feature = "ssr")]
@@ -27,6 +23,10 @@ use ledger::model::linked_runs::AnalysisRequest;
 use ledger::model::refusal::RefusalKind;
 #[cfg(feature = "ssr")]
 use ledger::rules::steps::StepRole;
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
+#[cfg(feature = "ssr")]
+use services::meaning::{Meaning, add_impact};
 
 /// The value of the list of hypotheses while it waits for a choice.
 pub(crate) const UNCHOSEN_HYPOTHESIS: &str = "unchosen";
@@ -44,7 +44,7 @@ pub struct MeaningForm {
     /// The question that a new finding answers, and the result if that is a test.
     question: String,
     observed: String,
-    /// The JSON of the [`ProofView`](ledger::proof::ProofView) that the author of a new finding saw.
+    /// The JSON of the [`ProofView`](ledger::claim::ProofView) that the author of a new finding saw.
     proof: String,
     /// Whether a new finding is saved even if its meaning is refused. The pages ask for that.
     optional: bool,

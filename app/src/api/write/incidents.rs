@@ -1,10 +1,10 @@
 //! Changes an incident's status.
 
-use api::error::ApiError;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::IncidentState;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::execute;

@@ -1,10 +1,10 @@
 //! The status, the running note and timeline entries.
 
-use api::error::ApiError;
 use ledger::id::{CommandId, ParagraphId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{Milestone, Precision, TimelineEntryKind};
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{

@@ -1,10 +1,10 @@
 //! Questions to streams.
 
-use api::error::ApiError;
 use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::QuestionEnd;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use crate::api::answer::Answer;

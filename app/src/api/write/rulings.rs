@@ -1,16 +1,14 @@
 //! Ruling out hypotheses, alone or together with the retraction of their cause.
 
-use api::error::ApiError;
 use ledger::id::{AnyId, CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
+use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use crate::api::load_snapshot;
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, invalid, parse_any_ids};
-#[cfg(feature = "ssr")]
-use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{
     Command, FindingCommand, HypothesisChange, HypothesisCommand, RetractionCommand,
@@ -19,6 +17,8 @@ use ledger::model::command::{
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
 use ledger::text::citations;
+#[cfg(feature = "ssr")]
+use services::batch::Batch;
 
 /// Records `why` as a finding that cites `refuted_by` and rules out the hypothesis. If only findings
 /// refute it, `why` may be blank, and they rule it out themselves.

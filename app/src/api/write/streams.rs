@@ -1,19 +1,19 @@
 //! Streams and their queries.
 
-use api::error::ApiError;
-use api::records::RunStarted;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::RunStarted;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, non_blank, parse_expectation, parse_id, request_context};
 #[cfg(feature = "ssr")]
-use api::records::RunForm;
-#[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, NewStream, StreamCommand, TeamCommand};
+#[cfg(feature = "ssr")]
+use service_types::records::RunForm;
 
 /// Opens a stream. With an empty `source` it holds only manually added evidence.
 #[server(prefix = "/rpc", endpoint = "open-stream")]

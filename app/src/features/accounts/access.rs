@@ -7,8 +7,8 @@ use crate::ui::list::CollectView;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::submission::Submission;
-use api::sign_in::{AccountAccess, ActiveSession, SSO_PATH};
 use leptos::prelude::*;
+use service_types::sign_in::{AccountAccess, ActiveSession, SSO_PATH};
 
 /// Reloads after `change_password`, which replaces all sessions.
 pub(super) fn access_cards(initial: AccountAccess, change_password: Submission<()>) -> AnyView {

@@ -18,12 +18,12 @@ use crate::ui::form::CommandForm;
 use crate::ui::reactive::{For, resource};
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
-use api::credentials::CredentialInfo;
-use api::error::ApiError;
-use api::records::{Incidents, IssuedToken, TokenInfo};
-use api::sign_in::AccountAccess;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use service_types::credentials::CredentialInfo;
+use service_types::error::ApiError;
+use service_types::records::{Incidents, IssuedToken, TokenInfo};
+use service_types::sign_in::AccountAccess;
 
 #[derive(Clone, Serialize, Deserialize)]
 struct Account {

@@ -10,8 +10,8 @@ use crate::ui::form::FormResponse;
 use crate::ui::reactive::For;
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
-use api::credentials::{CredentialInfo, IssuedCredential};
 use leptos::prelude::*;
+use service_types::credentials::{CredentialInfo, IssuedCredential};
 
 impl FormResponse for IssuedCredential {}
 

@@ -11,9 +11,9 @@ use crate::ui::reactive::{For, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::records::Incidents;
 use leptos::html;
 use leptos::prelude::*;
+use service_types::records::Incidents;
 use std::time::Duration;
 
 /// Somebody is watching for their test alert, and each request costs one small read.

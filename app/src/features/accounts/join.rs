@@ -9,10 +9,10 @@ use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::reactive::resource;
 use crate::ui::submission::Submission;
-use api::error::ApiError;
-use api::records::InvitationPreview;
 use leptos::prelude::*;
 use leptos_router::hooks::use_params_map;
+use service_types::error::ApiError;
+use service_types::records::InvitationPreview;
 
 #[component]
 pub fn JoinPage() -> impl IntoView {

@@ -11,11 +11,11 @@ use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::records::{DEMO_SLUG, DemoPerson};
-use api::sign_in::{SSO_PATH, SignInMethods, SsoFailure};
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 use server_fn::ServerFn;
+use service_types::records::{DEMO_SLUG, DemoPerson};
+use service_types::sign_in::{SSO_PATH, SignInMethods, SsoFailure};
 
 #[component]
 pub fn SignInPage() -> impl IntoView {

@@ -18,9 +18,9 @@ use ledger::model::event::StatedOutcome;
 use ledger::model::state::{Action, State};
 use ledger::rules::find_retraction_warning;
 use ledger::text::{escape_markdown, one_line};
-use ledger::view::action::action_page;
-use ledger::view::chip::chip;
 use leptos::prelude::*;
+use views::action::action_page;
+use views::chip::chip;
 
 /// Of a timeline entry, which can be a whole log line, that becomes an action.
 const MAX_TEXT_CHARS: usize = 400;

@@ -13,11 +13,11 @@ use ledger::model::event::{Direction, Measurement};
 use ledger::rules::action_status::judge_action;
 use ledger::rules::{SeriesChange, compare_series, format_measured};
 use ledger::text::Prose;
-use ledger::view::action::EffectRow;
-use ledger::view::cautions::ShownMean;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
 use leptos_router::location::Url;
+use views::action::EffectRow;
+use views::cautions::ShownMean;
+use views::chip::Chips;
 
 /// The main chart has all series.
 const MAX_SERIES_CHARTS: usize = 12;

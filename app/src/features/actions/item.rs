@@ -26,11 +26,11 @@ use ledger::id::ActionId;
 use ledger::rules::action_status::ActionStatus;
 use ledger::rules::effect_title;
 use ledger::text::one_line;
-use ledger::view::action::{ActionPage, ActionRow, DoneRow};
-use ledger::view::action_summary::{ActionSummary, action_summaries};
-use ledger::view::chip::Chips;
-use ledger::view::parts::Attribution;
 use leptos::prelude::*;
+use views::action::{ActionPage, ActionRow, DoneRow};
+use views::action_summary::{ActionSummary, action_summaries};
+use views::chip::Chips;
+use views::parts::Attribution;
 
 pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
     let (row, chips, can_write) = (page.row, context.chips, !context.reads_only.get());

@@ -10,8 +10,8 @@ use evidence::reading::Outcome;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::model::event::{Direction, Effect};
 use ledger::model::state::State;
-use ledger::view::item_title::item_title;
 use leptos::prelude::*;
+use views::item_title::item_title;
 
 /// A longer list is slower to read than the query is to paste.
 const MAX_CHARTS: usize = 20;

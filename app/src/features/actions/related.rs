@@ -15,11 +15,11 @@ use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, AnyId, PredictionId, Slug};
 use ledger::model::event::Score;
 use ledger::text::Prose;
-use ledger::view::action::EffectRow;
-use ledger::view::chip::Chips;
-use ledger::view::contradiction::ContradictionRow;
-use ledger::view::parts::EvidenceLine;
 use leptos::prelude::*;
+use views::action::EffectRow;
+use views::chip::Chips;
+use views::contradiction::ContradictionRow;
+use views::parts::EvidenceLine;
 
 const INITIAL_CHARTS: usize = 2;
 

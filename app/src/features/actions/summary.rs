@@ -12,8 +12,8 @@ use crate::ui::page::PageContext;
 use crate::ui::status::{self, empty_state};
 use crate::ui::time::short_time;
 use ledger::rules::action_status::{ActionStatus, OutcomeCaveat};
-use ledger::view::action_summary::ActionSummary;
 use leptos::prelude::*;
+use views::action_summary::ActionSummary;
 
 #[component]
 pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {

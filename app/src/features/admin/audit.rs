@@ -8,10 +8,10 @@ use crate::ui::list::CollectView;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::resource;
 use crate::ui::status::empty_state;
-use api::audit::{AuditEntry, AuditFilter, AuditPage};
-use api::records::Incidents;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
+use service_types::audit::{AuditEntry, AuditFilter, AuditPage};
+use service_types::records::Incidents;
 
 #[component]
 pub(crate) fn AuditLogPage() -> impl IntoView {

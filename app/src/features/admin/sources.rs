@@ -15,8 +15,8 @@ use crate::ui::reactive::resource;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, notice};
 use crate::ui::submission::Submission;
-use api::records::{Health, Incidents, SourceDescription, SourceStatus};
 use leptos::prelude::*;
+use service_types::records::{Health, Incidents, SourceDescription, SourceStatus};
 
 /// The `Date` header that reveals a source's clock has a resolution of one second.
 const MIN_REPORTED_SKEW_MS: i64 = 2000;

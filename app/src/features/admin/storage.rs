@@ -14,14 +14,14 @@ use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge};
 use crate::ui::submission::Submission;
 use crate::ui::table::action_table;
-use api::records::Incidents;
-use api::storage::StoredIncident;
 use evidence::display::format_size;
-use ledger::view::paging::PageRequest;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::records::Incidents;
+use service_types::storage::StoredIncident;
 use std::cmp::Reverse;
+use views::paging::PageRequest;
 
 const PAGE_SIZE: usize = 50;
 /// Opens the dialog without JavaScript.

@@ -15,9 +15,9 @@ use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::submission::Submission;
 use crate::ui::table::action_table;
-use api::records::{Account, AccountChange, Incidents};
-use api::sign_in::SignInMethods;
 use leptos::prelude::*;
+use service_types::records::{Account, AccountChange, Incidents};
+use service_types::sign_in::SignInMethods;
 
 #[derive(Clone)]
 enum UserDialog {

@@ -14,11 +14,11 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
-use api::consumer_groups::{ConsumerGroupsPage, GroupsSnapshot};
-use api::error::ApiError;
 use ledger::id::EvidenceId;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
+use service_types::consumer_groups::{ConsumerGroupsPage, GroupsSnapshot};
+use service_types::error::ApiError;
+use views::chip::Chips;
 
 const QUESTION: &str = "What are the lag and the member count of each consumer group?";
 

@@ -6,8 +6,8 @@ use crate::ui::field::hidden;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
-use api::records::Choice;
 use leptos::prelude::*;
+use service_types::records::Choice;
 
 /// A part of a page's data. Views of it, with the user's input, are kept until that part changes.
 pub fn select_part<T, Part>(

@@ -19,12 +19,12 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
-use api::records::QueueMapSubmission;
-use evidence::kafka::{MORE_REQUESTS, REQUESTS};
+use evidence::telemetry::kafka_requests::{MORE_REQUESTS, REQUESTS};
 use ledger::id::EvidenceId;
 use ledger::model::state::{EvidenceKind, Progress};
 use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
 use leptos::prelude::*;
+use service_types::records::QueueMapSubmission;
 
 const LEADER_METRICS: [(&str, &str); 4] = [
     ("overview", "Partitions led and stall signals"),

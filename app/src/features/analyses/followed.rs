@@ -16,8 +16,8 @@ use crate::ui::reactive::{For, Show};
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
-use api::kafka_readings::{FollowedPage, PageReading, ReadingTime};
 use leptos::prelude::*;
+use service_types::kafka_readings::{FollowedPage, PageReading, ReadingTime};
 
 #[derive(Clone, Copy)]
 pub(super) struct Followed {

@@ -13,10 +13,10 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, empty_state, notice};
-use api::analyses::{AnalysisResult, Descriptor, Field, Params};
-use api::error::ApiError;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
+use service_types::analyses::{AnalysisResult, Descriptor, Field, Params};
+use service_types::error::ApiError;
+use views::chip::Chips;
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
     let descriptor = loaded.1.descriptor.clone();

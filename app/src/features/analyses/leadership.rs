@@ -15,11 +15,11 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
-use api::charts::LeadershipDisplay;
-use api::error::ApiError;
-use api::records::MissingMinute;
 use evidence::time::Micros;
 use leptos::prelude::*;
+use service_types::charts::LeadershipDisplay;
+use service_types::error::ApiError;
+use service_types::records::MissingMinute;
 
 type Data = RwSignal<LeadershipDisplay>;
 

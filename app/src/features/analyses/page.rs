@@ -8,12 +8,12 @@ use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
-use api::analyses::{AnalysisPage, Params};
-use api::error::ApiError;
-use api::records::Page;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_params_map, use_query_map};
 use serde::de::DeserializeOwned;
+use service_types::analyses::{AnalysisPage, Params};
+use service_types::error::ApiError;
+use service_types::records::Page;
 
 /// A result and the parameters that it was requested with.
 pub(super) type Loaded = (Params, AnalysisPage);

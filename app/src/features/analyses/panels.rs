@@ -10,12 +10,12 @@ use crate::ui::count::grouped_len;
 use crate::ui::icon::Icon;
 use crate::ui::result_table::render_table;
 use crate::ui::status::{Tone, badge, notice};
-use api::analyses::ResultTable;
-use api::charts::{ChartCard, ChartLinks};
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::view::chip::Chips;
-use ledger::view::item_title::item_title;
 use leptos::prelude::*;
+use service_types::analyses::ResultTable;
+use service_types::charts::{ChartCard, ChartLinks};
+use views::chip::Chips;
+use views::item_title::item_title;
 
 /// A result in one sentence, with a line for each caveat.
 pub(super) fn banner(tone: Tone, headline: String, caveats: Vec<String>) -> AnyView {

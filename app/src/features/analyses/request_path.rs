@@ -16,11 +16,11 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
-use api::error::ApiError;
-use api::records::{NOTHING, QueueMapPage, QueueMapParams};
-use evidence::kafka::{Conclusion, EXPORTER_RULES, QueueMap, SlowStage};
-use ledger::view::chip::Chips;
+use kafka::{Conclusion, EXPORTER_RULES, QueueMap, SlowStage};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::{NOTHING, QueueMapPage, QueueMapParams};
+use views::chip::Chips;
 
 /// The sentences below a verdict that names no stage.
 const MAX_CAVEATS: usize = 3;

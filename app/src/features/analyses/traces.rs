@@ -22,13 +22,13 @@ use crate::ui::page::PageContext;
 use crate::ui::query_fields::Fields;
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, empty_state, notice};
-use api::analyses::{AnalysisPage, AnalysisResult, Params};
-use api::error::ApiError;
-use api::traces::{NAME, TRACE_NAME, TraceNotes, TracesPage};
 use evidence::display::format_latency;
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::prelude::*;
 use leptos_router::location::Url;
+use service_types::analyses::{AnalysisPage, AnalysisResult, Params};
+use service_types::error::ApiError;
+use service_types::traces::{NAME, TRACE_NAME, TraceNotes, TracesPage};
 
 #[derive(Clone, PartialEq)]
 struct LoadedTraces {

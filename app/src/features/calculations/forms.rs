@@ -9,11 +9,11 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::query_string::with_param;
 use crate::ui::submission::Submission;
-use api::calculations::{Example, Statistic};
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_query_map};
+use service_types::calculations::{Example, Statistic};
 
 const FUNCTIONS: &str = "SQLite, plus median(x), percentile(x, 99), stddev(x), \
     rank_correlation(x, y), time_bucket(time, 60) and regexp_extract(text, pattern).";

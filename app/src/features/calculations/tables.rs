@@ -4,10 +4,10 @@ use crate::ui::chip::id_chip;
 use crate::ui::field::SelectField;
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, notice};
-use api::calculations::TableSchema;
 use evidence::display::format_grouped;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use service_types::calculations::TableSchema;
 
 pub(super) fn render_choice(choices: &[(EvidenceId, String)], inputs: &[EvidenceId]) -> AnyView {
     let select = |name: &'static str, label: &'static str, position: usize| {

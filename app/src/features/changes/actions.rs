@@ -11,11 +11,11 @@ use crate::ui::form::{CommandForm, name_form};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::Show;
 use crate::ui::submission::Submission;
-use api::changes::{PatternLead, Scan, ScanStatus, Signal as Measured, Target};
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use service_types::changes::{PatternLead, Scan, ScanStatus, Signal as Measured, Target};
 
 /// Where a lead opens.
 #[derive(Clone)]

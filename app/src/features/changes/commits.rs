@@ -12,15 +12,15 @@ use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
-use api::changes::{Event, EventKind, keep_own_commits, write_configuration_query};
-use api::records::{ResultContent, ResultView};
 use evidence::display::format_count;
 use evidence::query::code::{abbreviate, field};
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::model::state::State;
-use ledger::view::describe_result;
 use leptos::prelude::*;
+use service_types::changes::{Event, EventKind, keep_own_commits, write_configuration_query};
+use service_types::records::{ResultContent, ResultView};
+use views::describe_result;
 
 /// A setting can do no harm for days, until a restart or more load brings it out.
 const CONFIGURATION_DAYS: i64 = 14;

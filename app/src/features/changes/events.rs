@@ -15,9 +15,9 @@ use crate::markup::changes::change_lines::{
 use crate::ui::chip::{id_chip, worded_chip};
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::{For, Show};
-use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target};
 use ledger::model::event::EntryType;
 use leptos::prelude::*;
+use service_types::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target};
 
 pub(super) fn render_changes(leads: Leads) -> AnyView {
     let shows_all = Toggle::new("all_changes");

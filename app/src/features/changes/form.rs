@@ -10,10 +10,10 @@ use crate::ui::list::CollectView;
 use crate::ui::query_fields::Fields;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
-use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
 use evidence::time::{Micros, Window, parse_timestamp};
 use leptos::html;
 use leptos::prelude::*;
+use service_types::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
 
 const CUSTOM: &str = "custom";
 const DAY_SECS: i64 = 86_400;

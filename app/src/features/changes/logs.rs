@@ -9,10 +9,10 @@ use crate::markup::changes::axis::Axis;
 use crate::markup::changes::facts::{Cell, draw_delta};
 use crate::markup::html::{Html, tag};
 use crate::ui::reactive::For;
-use api::changes::{FieldLead, PatternLead, ScanKind, ServiceState};
 use evidence::display::{format_count, format_share};
 use evidence::time::Window;
 use leptos::prelude::*;
+use service_types::changes::{FieldLead, PatternLead, ScanKind, ServiceState};
 
 #[derive(Clone, PartialEq)]
 enum Lead {

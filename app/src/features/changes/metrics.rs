@@ -9,9 +9,9 @@ use crate::markup::changes::facts::Cell;
 use crate::markup::html::tag;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
-use api::changes::{MetricLead, MetricShift, ScanKind};
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use service_types::changes::{MetricLead, MetricShift, ScanKind};
 
 /// The fold is open if no service stands out, because the headline then refers to it.
 pub(super) fn render_section(leads: Leads) -> AnyView {

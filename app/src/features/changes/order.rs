@@ -9,9 +9,9 @@ use crate::markup::changes::answers::{draw_answer, draw_folded_changes, name_gro
 use crate::markup::changes::axis::Axis;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
-use api::changes::{Answer, Group, ScanKind, quote_text};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use service_types::changes::{Answer, Group, ScanKind, quote_text};
 
 pub(super) fn render_section(leads: Leads) -> AnyView {
     let is_empty = Memo::new(move |_| leads.order.read().is_empty());

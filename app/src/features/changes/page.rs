@@ -16,11 +16,13 @@ use crate::markup::changes::axis::Axis;
 use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
-use api::alerts::AlertChart;
-use api::changes::{ChangesView, Event, OrderOfEvents, Scan, ScanKind, ScanStatus, ServicesView};
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::alerts::AlertChart;
+use service_types::changes::{
+    ChangesView, Event, OrderOfEvents, Scan, ScanKind, ScanStatus, ServicesView,
+};
 use std::time::Duration;
 
 /// Progress is not an event, so a running scan is polled.

@@ -6,10 +6,10 @@ use crate::ui::error::describe;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
-use api::changes::{GuessedMetric, Interpretation, InterpretationSummary, ServicesView};
 use evidence::display::format_count;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use service_types::changes::{GuessedMetric, Interpretation, InterpretationSummary, ServicesView};
 
 const DIALOG: &str = "review-source";
 /// With more, the sections below the list would be out of sight.

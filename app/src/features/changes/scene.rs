@@ -10,10 +10,10 @@ use crate::markup::changes::map::draw_map;
 use crate::markup::changes::shapes::keep_visible;
 use crate::markup::html::{Html, tag};
 use crate::ui::dom::closest;
-use api::alerts::AlertChart;
-use api::changes::MetricShift;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use service_types::alerts::AlertChart;
+use service_types::changes::MetricShift;
 
 /// In pixels.
 const CHART_HEIGHT: f64 = 164.0;

@@ -14,8 +14,8 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::reactive::Show;
-use api::changes::{Event, PatternLead, Service, Signal as Measured};
 use leptos::prelude::*;
+use service_types::changes::{Event, PatternLead, Service, Signal as Measured};
 
 /// Further signals repeat the first ones for single routes and instances. The scan's table lists
 /// them.

@@ -13,11 +13,11 @@ use crate::markup::changes::lead_link::find_deploy;
 use crate::markup::html::{Html, tag};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
-use api::changes::{Instance, Sentence, Service, Signal as Measured, Target};
-use api::explore::Severity;
 use evidence::display::format_count;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use service_types::changes::{Instance, Sentence, Service, Signal as Measured, Target};
+use service_types::explore::Severity;
 
 /// More peers are counted instead of named.
 const MAX_NAMED_PEERS: usize = 2;

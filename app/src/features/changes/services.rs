@@ -10,10 +10,10 @@ use crate::ui::icon::Icon;
 use crate::ui::query_string::find_param;
 use crate::ui::reactive::{For, effect};
 use crate::ui::status::{Tone, status};
-use api::changes::{Service, ServiceState, Signal as Measured};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos_router::hooks::use_location;
+use service_types::changes::{Service, ServiceState, Signal as Measured};
 use std::collections::BTreeSet;
 use web_sys::HtmlElement;
 

@@ -16,9 +16,9 @@ use crate::ui::query_fields::Fields;
 use crate::ui::reactive::{For, Show};
 use crate::ui::status::{Tone, empty_state, notice};
 use crate::ui::submission::Submission;
-use api::changes::{Comparison, Scan, ScanStatus, UNHEALTHY_BASELINE, Windows};
 use ledger::id::{EvidenceId, QuestionId, StreamKey};
 use leptos::prelude::*;
+use service_types::changes::{Comparison, Scan, ScanStatus, UNHEALTHY_BASELINE, Windows};
 
 pub(super) fn render_empty(leads: Leads) -> AnyView {
     let access = Memo::new(move |_| (Access::find(leads), leads.shared.read().streams.is_empty()));
@@ -229,7 +229,7 @@ fn render_missing(leads: Leads, stream: ScanStream) -> AnyView {
         view! {
             <CommandForm action name answers_here=true>
                 {hidden("how", "ask")} {hidden("stream", stream.key)} {hidden("window", "custom")}
-                {hidden("from", from)} {hidden("to", to)} {hidden("scope", api::changes::INCIDENT_SCOPE)}
+                {hidden("from", from)} {hidden("to", to)} {hidden("scope", service_types::changes::INCIDENT_SCOPE)}
                 <button class="link">"Ask its owner"</button>
             </CommandForm>
         }

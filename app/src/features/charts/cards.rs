@@ -18,13 +18,13 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::time::short_time;
-use api::charts::{ChartCard, ChartCards};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, StreamKey};
 use ledger::rules::Verdict;
 use ledger::rules::action_status::ActionStatus;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
+use service_types::charts::{ChartCard, ChartCards};
+use views::chip::Chips;
 
 /// Keeps the cards current.
 fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<ChartCards> {

@@ -8,11 +8,11 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::spawn_local;
 use crate::ui::toast::Toasts;
-use api::charts::{ACTION_VIEW, ChartLinks};
 use ledger::id::{AnyId, StreamKey};
 use ledger::model::event::Pin;
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use service_types::charts::{ACTION_VIEW, ChartLinks};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen_futures::JsFuture;
 

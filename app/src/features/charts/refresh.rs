@@ -4,10 +4,10 @@ use crate::live::Live;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::timeout::Timeout;
-use api::charts::{ChartCard, look_the_same};
-use api::error::ApiError;
 use evidence::time::Micros;
 use leptos::prelude::*;
+use service_types::charts::{ChartCard, look_the_same};
+use service_types::error::ApiError;
 use std::time::Duration;
 
 /// The server shares its readings, so more polls cause no more queries.

@@ -2,13 +2,13 @@
 
 use crate::ui::form::FormResponse;
 use crate::ui::submission::Submission;
-use api::error::ApiError;
-use api::records::RunStarted;
 use evidence::reading::Reason;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
 use serde::Deserialize;
 use server_fn::ServerFn;
+use service_types::error::ApiError;
+use service_types::records::RunStarted;
 
 /// A [`RunStarted`] without its queries. The code that decodes a query is too large to be part of
 /// the overview's download.

@@ -13,8 +13,8 @@ use crate::ui::time::use_wall_clock;
 use episode::CurrentEpisode;
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::model::event::IncidentState;
-use ledger::view::header::Header;
 use leptos::prelude::*;
+use views::header::Header;
 
 const RECENT: [(&str, &str); 6] = [
     ("Last 15 minutes", "now-15m"),

@@ -6,10 +6,10 @@ use crate::live::Live;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
-use api::files::Deployment;
 use evidence::logs::stack_trace::{Section, find_root_cause, fold_library_frames};
 use evidence::query::code::{find_frame, find_revision, format_file_query};
 use leptos::prelude::*;
+use service_types::files::Deployment;
 
 /// The root exception of the first stack trace in a message or its fields, to show above them all.
 pub(crate) fn render_root_exception(message: &str, fields: &[(String, String)]) -> Option<AnyView> {

@@ -10,13 +10,13 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
-use api::records::RunStarted;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::model::state::{Progress, State};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::location::Url;
+use service_types::records::RunStarted;
 
 /// Lists the commits of a time range.
 pub(crate) const LOG_QUERY: &str = "log";

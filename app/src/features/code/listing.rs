@@ -5,7 +5,6 @@ use crate::ui::external_link::external_link;
 use crate::ui::item::context::{is_in_drawer, use_cited_lines};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
-use api::records::{ResultContent, ResultView};
 use evidence::query::code::{LineKind, abbreviate, field, format_file_query};
 use evidence::reading::Line;
 use ledger::id::{EvidenceId, StreamKey};
@@ -13,6 +12,7 @@ use leptos::ev::MouseEvent;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
+use service_types::records::{ResultContent, ResultView};
 use web_sys::HtmlElement;
 
 /// The first and last line.

@@ -30,14 +30,14 @@ use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::tabs::TabPanel;
 use crate::ui::time::short_time;
-use api::records::ResultContent;
-use api::results::ResultLinks;
 use evidence::time::Window;
 use ledger::model::event::{Material, Pin};
-use ledger::view::evidence::{EvidenceBody, EvidencePage};
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::html;
 use leptos::prelude::*;
+use service_types::records::ResultContent;
+use service_types::results::ResultLinks;
+use views::evidence::{EvidenceBody, EvidencePage};
+use views::parts::{ResultDisplay, ResultKind};
 
 #[component]
 pub(crate) fn ResultCard(

@@ -8,7 +8,6 @@ use crate::ui::menu::MenuItem;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::For;
 use crate::ui::result_table::{render_series, render_table};
-use api::records::{ResultContent, ResultView};
 use evidence::time::Window;
 use ledger::id::Slug;
 use leptos::ev::MouseEvent;
@@ -16,6 +15,7 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::Event;
 use leptos_router::hooks::use_location;
+use service_types::records::{ResultContent, ResultView};
 
 /// The URL parameter that has the key of a view.
 const PARAM: &str = "view";

@@ -9,10 +9,10 @@ use crate::ui::field::{RadioGroup, TextField, hidden, options};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::tabs::{TabPanel, Tabs};
-use api::results::ComparisonView;
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::State;
 use leptos::prelude::*;
+use service_types::results::ComparisonView;
 
 const PERIODS: [(&str, &str); 4] = [
     ("previous", "Previous period"),

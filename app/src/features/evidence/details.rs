@@ -12,8 +12,8 @@ use ledger::model::calculations::list_inputs;
 use ledger::model::event::Material;
 use ledger::model::simulated::label_origin;
 use ledger::text::one_line;
-use ledger::view::evidence::{EvidenceBody, EvidencePage, RunView};
 use leptos::prelude::*;
+use views::evidence::{EvidenceBody, EvidencePage, RunView};
 
 const MAX_UNFOLDED_CHARS: usize = 300;
 const MAX_UNFOLDED_LINES: usize = 5;

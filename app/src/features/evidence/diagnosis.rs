@@ -15,12 +15,12 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use api::results::{ResultLinks, can_diagnose};
 use evidence::query::Query;
 use ledger::id::EvidenceId;
 use ledger::model::linked_runs::{Diagnosis, RunLink};
-use ledger::view::evidence::EvidencePage;
 use leptos::prelude::*;
+use service_types::results::{ResultLinks, can_diagnose};
+use views::evidence::EvidencePage;
 
 #[component]
 pub(super) fn EmptyResult(record: Memo<EvidencePage>, links: Signal<ResultLinks>) -> impl IntoView {

@@ -11,10 +11,10 @@ use crate::ui::query_fields::Fields;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
-use api::records::RunStarted;
 use ledger::id::EvidenceId;
 use ledger::model::state::{EvidenceKind, State};
 use leptos::prelude::*;
+use service_types::records::RunStarted;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {

@@ -3,8 +3,8 @@
 //! A headline gives the level that a series moved to, whereas the lead that opened it gives its worst
 //! value. With both on the page, the two do not seem to disagree.
 
-use api::records::ResultContent;
 use evidence::reading::Headline;
+use service_types::records::ResultContent;
 
 /// A lead has two significant digits, which hardly show a smaller relative difference.
 const MIN_DIFFERENCE: f64 = 0.02;
@@ -27,7 +27,7 @@ pub(super) fn describe(headline: &Headline, content: &ResultContent) -> Option<S
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::records::SeriesRow;
+    use service_types::records::SeriesRow;
 
     #[test]
     fn only_a_value_beyond_the_new_level_is_added() {

@@ -4,10 +4,10 @@ use crate::api::results::read_histogram;
 use crate::features::charts::inline::inline_chart;
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::result_table::render_table;
-use api::results::Figure;
 use evidence::reading::Table;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
+use service_types::results::Figure;
 
 /// All matches of a search over time, if the stored response accounts for them.
 #[component]

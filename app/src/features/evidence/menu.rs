@@ -12,14 +12,14 @@ use crate::ui::item::context::{can_write, item_url};
 use crate::ui::menu::MenuItem;
 use crate::ui::query_fields::Fields;
 use crate::ui::stream_context::StreamContext;
-use api::records::{ResultContent, ResultView};
 use evidence::query::Query;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::model::event::{Material, Pin};
-use ledger::view::evidence::{EvidenceBody, EvidencePage};
-use ledger::view::parts::ResultKind;
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use service_types::records::{ResultContent, ResultView};
+use views::evidence::{EvidenceBody, EvidencePage};
+use views::parts::ResultKind;
 
 /// `is_pinned` says whether the evidence is on the overview.
 pub(super) fn list_actions(
@@ -38,7 +38,7 @@ pub(super) fn list_actions(
             items.extend(list_calculation_actions(record))
         }
         // Its own page repeats a scan.
-        Some(run) if run.query.ask.language_key() == api::changes::NAME => {}
+        Some(run) if run.query.ask.language_key() == service_types::changes::NAME => {}
         Some(run) if context.can_query() => items.extend(list_query_actions(record, &run.query)),
         _ => {}
     }

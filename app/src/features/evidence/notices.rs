@@ -15,10 +15,10 @@ use evidence::query::{QuerySpec, SCAN};
 use evidence::reading::RemarkLevel;
 use ledger::model::linked_runs::RunLink;
 use ledger::rules::Absence;
-use ledger::view::chip::Chips;
-use ledger::view::evidence::{AnswerRecord, EvidencePage};
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::evidence::{AnswerRecord, EvidencePage};
+use views::parts::{ResultDisplay, ResultKind};
 
 pub(super) fn render_notices(
     record: &EvidencePage,

@@ -7,9 +7,9 @@ use super::reruns::render_reruns;
 use crate::features::timeline::under_chart::WhatHappened;
 use crate::ui::item::context::can_write;
 use crate::ui::item::details::{render_cited_by, render_evidence_list, render_section};
-use api::results::ResultLinks;
-use ledger::view::evidence::EvidencePage;
 use leptos::prelude::*;
+use service_types::results::ResultLinks;
+use views::evidence::EvidencePage;
 
 #[component]
 pub(crate) fn EvidenceDetails(

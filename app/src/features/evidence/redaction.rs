@@ -13,11 +13,11 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::records::{RedactionScope, describe_unsearched};
 use ledger::id::EvidenceId;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::FormData;
+use service_types::records::{RedactionScope, describe_unsearched};
 
 const WARNING: &str = "This cannot be undone, and existing backups keep the content. \
     Redacting part of the title can change the incident's URL.";

@@ -5,10 +5,10 @@ use crate::ui::item::details::render_section;
 use crate::ui::list::CollectView;
 use crate::ui::outcome::render_short_outcome;
 use crate::ui::time::short_time;
-use ledger::view::chip::Chips;
-use ledger::view::evidence::EvidencePage;
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::evidence::EvidencePage;
+use views::parts::{ResultDisplay, ResultKind};
 
 pub(super) fn render_reruns(record: &EvidencePage, chips: Signal<Chips>) -> Option<AnyView> {
     let rows = record.reruns.iter().filter_map(|&id| {

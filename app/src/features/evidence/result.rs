@@ -12,13 +12,13 @@ use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::result_table::{render_series, render_table};
 use crate::ui::status::{Tone, notice};
 use crate::ui::tabs::{TabPanel, Tabs};
-use api::error::ApiError;
-use api::records::{ResultContent, ResultView};
 use ledger::id::{EvidenceId, Slug};
-use ledger::view::evidence::EvidencePage;
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::records::{ResultContent, ResultView};
 use std::collections::BTreeMap;
+use views::evidence::EvidencePage;
+use views::parts::{ResultDisplay, ResultKind};
 
 /// An unreadable result does not fail its page.
 pub type ResultMap = BTreeMap<EvidenceId, Result<ResultView, ApiError>>;

@@ -13,10 +13,10 @@ use crate::ui::menu::MenuItem;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::result_table::render_table;
 use crate::ui::submission::Submission;
-use api::records::ResultContent;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use service_types::records::ResultContent;
 
 const LABEL: &str = "Compare with episodes";
 

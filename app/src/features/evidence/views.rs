@@ -5,13 +5,13 @@ use super::tally::render_tally;
 use crate::features::analyses::traces;
 use crate::features::code::listing::render_code_result;
 use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_comparison};
-use api::records::{ResultContent, ResultView};
 use evidence::query::calculation::TALLY;
 use ledger::id::EvidenceId;
 use ledger::model::result_views::{CODE, LOGS, name_material_view, name_query_view};
-use ledger::view::evidence::{EvidenceBody, EvidencePage};
-use ledger::view::parts::ResultKind;
 use leptos::prelude::*;
+use service_types::records::{ResultContent, ResultView};
+use views::evidence::{EvidenceBody, EvidencePage};
+use views::parts::ResultKind;
 
 #[derive(Clone, Copy)]
 pub(super) struct ViewProps<'a> {
@@ -50,7 +50,7 @@ pub(super) fn find_view(record: &EvidencePage, of_file: Option<&str>) -> Option<
         LOGS if is_comparison(record) => {
             Renderer::Content(|props| Some(render_comparison(props.record.id, props.cite)))
         }
-        api::traces::NAME => Renderer::Content(|ViewProps { record, result, cite }| {
+        service_types::traces::NAME => Renderer::Content(|ViewProps { record, result, cite }| {
             let has_spans = result?.holds != ResultContent::TakenOut
                 && record.shown.reason.is_none()
                 && record.shown.sign != ResultKind::NoData;

@@ -14,14 +14,14 @@ use crate::ui::reactive::Show;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::AnyId;
-use ledger::view::finding_uses::OtherFinding;
-use ledger::view::hypothesis::{HypothesesPage, NextQuestionReason};
-use ledger::view::hypothesis_board::HypothesisCard;
-use ledger::view::hypothesis_review::HypothesisReviews;
-use ledger::view::hypothesis_standing::Standing;
-use ledger::view::hypothesis_table::{HypothesisTable, TableRow};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
+use views::finding_uses::OtherFinding;
+use views::hypothesis::{HypothesesPage, NextQuestionReason};
+use views::hypothesis_board::HypothesisCard;
+use views::hypothesis_review::HypothesisReviews;
+use views::hypothesis_standing::Standing;
+use views::hypothesis_table::{HypothesisTable, TableRow};
 
 /// What the views of the Hypotheses page show.
 #[derive(Clone, Copy)]

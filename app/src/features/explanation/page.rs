@@ -21,18 +21,18 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{For, Show, resource};
 use crate::ui::stream_context::StreamContext;
-use api::error::ApiError;
-use api::records::Page;
 use ledger::id::StreamKey;
-use ledger::view::finding_uses::OtherFinding;
-use ledger::view::hypothesis_board::{HypothesisBoard, hypothesis_board};
-use ledger::view::hypothesis_review::{HypothesisReviews, review_hypotheses};
-use ledger::view::hypothesis_table::{HypothesisTable, hypothesis_table};
-use ledger::view::matrix::Matrix;
-use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_params_map, use_query_map};
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
+use service_types::records::Page;
+use views::finding_uses::OtherFinding;
+use views::hypothesis_board::{HypothesisBoard, hypothesis_board};
+use views::hypothesis_review::{HypothesisReviews, review_hypotheses};
+use views::hypothesis_table::{HypothesisTable, hypothesis_table};
+use views::matrix::Matrix;
+use views::steps::StepsView;
 
 #[derive(Clone, Serialize, Deserialize)]
 struct Loaded {

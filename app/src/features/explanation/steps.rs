@@ -6,10 +6,10 @@ use crate::features::hypotheses::details::{follow_card, render_featured, render_
 use crate::features::steps::list::render_chain_with_authors;
 use crate::ui::dialog::dialog_button;
 use crate::ui::page::PageContext;
-use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};
-use ledger::view::hypothesis_review::HypothesisReviews;
-use ledger::view::steps::StepsView;
 use leptos::prelude::*;
+use views::hypothesis_board::{HypothesisCard, HypothesisStatus};
+use views::hypothesis_review::HypothesisReviews;
+use views::steps::StepsView;
 
 pub(super) fn render_steps(
     page: PageContext,

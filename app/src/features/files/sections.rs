@@ -2,11 +2,11 @@
 
 use crate::features::code::frames::FrameLinks;
 use crate::ui::list::CollectView;
-use api::files::{BarChart, FileSection, SectionContent};
 use evidence::display::format_rounded;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
+use service_types::files::{BarChart, FileSection, SectionContent};
 
 const FIRST_ROWS: usize = 6;
 

@@ -15,11 +15,11 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{Show, effect, spawn_local};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::error::ApiError;
-use api::files::{FileLinks, FileReport, FileSettings};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::files::{FileLinks, FileReport, FileSettings};
 
 #[component]
 pub(crate) fn FileView(

@@ -9,10 +9,10 @@ use crate::ui::field::{SelectField, TextField, options};
 use crate::ui::item::context::use_cited_line;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
-use api::records::{TextFilter, TextLine, TextPage};
 use ledger::id::{EvidenceId, Slug};
 use leptos::html;
 use leptos::prelude::*;
+use service_types::records::{TextFilter, TextLine, TextPage};
 use web_sys::{FormData, HtmlFormElement, SubmitEvent};
 
 /// How many lines are shown above a linked one.

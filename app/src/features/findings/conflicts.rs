@@ -6,8 +6,8 @@ use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, status};
-use ledger::view::claim_context::{ConflictRow, ConflictSide};
 use leptos::prelude::*;
+use views::claim_context::{ConflictRow, ConflictSide};
 
 /// Empty if there are none.
 pub(crate) fn render_conflicts() -> AnyView {

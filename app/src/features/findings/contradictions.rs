@@ -15,10 +15,10 @@ use crate::ui::status::{Tone, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
-use ledger::view::chip::Chips;
-use ledger::view::contradiction::{ContradictionPage, ContradictionRow, Side};
-use ledger::view::hypothesis::HypothesesPage;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::contradiction::{ContradictionPage, ContradictionRow, Side};
+use views::hypothesis::HypothesesPage;
 
 #[component]
 pub fn ContradictionList(page: Memo<HypothesesPage>) -> impl IntoView {

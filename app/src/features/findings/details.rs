@@ -25,9 +25,9 @@ use crate::ui::time::short_time;
 use ledger::id::AnyId;
 use ledger::model::event::Amendment;
 use ledger::rules::Absence;
-use ledger::view::chip::Chips;
-use ledger::view::finding::{EarlierText, FindingPage, FindingView, FixView};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::finding::{EarlierText, FindingPage, FindingView, FixView};
 
 pub fn render_finding_page(page: FindingPage, context: StreamContext) -> AnyView {
     let cited_by = render_cited_by(page.finding.cited_by.clone(), context.chips);

@@ -19,8 +19,8 @@ use ledger::model::state::{Contradiction, Finding, State};
 use ledger::rules::steps::StepRole;
 use ledger::rules::{backing_findings, find_dispute, is_candidate};
 use ledger::text::{citations, one_line};
-use ledger::view::chip::chip;
 use leptos::prelude::*;
+use views::chip::chip;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let state = request.state;

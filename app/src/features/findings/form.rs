@@ -12,8 +12,8 @@ use crate::ui::reactive::{For, effect};
 use ledger::id::{HypothesisId, QuestionId};
 use ledger::model::state::State;
 use ledger::text::one_line;
-use ledger::view::hypothesis_standing::needs_answer;
 use leptos::prelude::*;
+use views::hypothesis_standing::needs_answer;
 
 /// A list of options is as wide as its longest text.
 const MAX_QUESTION_CHARS: usize = 70;

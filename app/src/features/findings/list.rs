@@ -12,9 +12,9 @@ use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use ledger::id::FindingId;
-use ledger::view::chip::Chips;
-use ledger::view::finding::FindingView;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::finding::FindingView;
 
 /// A finding's text, flags and menu. `source` goes beneath the text, and `byline` before the flags.
 pub(crate) fn render_claim(

@@ -9,10 +9,10 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, effect};
 use crate::ui::status::{Tone, notice};
 use ledger::id::{FindingId, HypothesisId};
-use ledger::view::claim_context::HypothesisChoice;
-use ledger::view::finding_uses::list_uses;
 use leptos::html;
 use leptos::prelude::*;
+use views::claim_context::HypothesisChoice;
+use views::finding_uses::list_uses;
 
 pub(super) const OFFER: &str = "Link to a hypothesis";
 const NEW: &str = "A new hypothesis";

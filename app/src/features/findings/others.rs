@@ -12,8 +12,8 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::status::{Tone, status};
-use ledger::view::finding_uses::{OtherFinding, list_other_findings};
 use leptos::prelude::*;
+use views::finding_uses::{OtherFinding, list_other_findings};
 
 /// The list is folded, so that the hypotheses stay the subject of the page.
 pub(crate) fn render_other_findings(page: PageContext, initial: Vec<OtherFinding>) -> AnyView {

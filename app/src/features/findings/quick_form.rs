@@ -10,10 +10,10 @@ use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use ledger::id::{EvidenceId, QuestionId};
-use ledger::view::evidence::EvidencePage;
-use ledger::view::question::{QuestionRow, QuestionState};
 use leptos::html;
 use leptos::prelude::*;
+use views::evidence::EvidencePage;
+use views::question::{QuestionRow, QuestionState};
 
 /// A prefilled citation would satisfy `required`.
 const MORE_THAN_A_CITATION: &str = r"(?!\s*E-\d+:\d+\s*$).*";

@@ -5,8 +5,8 @@ use crate::ui::list::CollectView;
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use ledger::id::{AnyId, Slug};
-use ledger::post_mortem::retraction_preview::RestingItem;
 use leptos::prelude::*;
+use report::retraction_preview::RestingItem;
 
 /// Further rows are folded, so that the dialog's button stays in view on a laptop.
 const MAX_OPEN_ROWS: usize = 6;

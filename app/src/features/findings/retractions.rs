@@ -15,11 +15,11 @@ use crate::ui::reactive::Show;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::RetractionId;
-use ledger::view::chip::Chips;
-use ledger::view::finding::{Dependent, RetractionPage};
-use ledger::view::hypothesis::HypothesesPage;
-use ledger::view::parts::RetractionRow;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::finding::{Dependent, RetractionPage};
+use views::hypothesis::HypothesesPage;
+use views::parts::RetractionRow;
 
 #[component]
 pub fn RetractionTable(page: Memo<HypothesesPage>) -> impl IntoView {

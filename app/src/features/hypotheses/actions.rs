@@ -8,10 +8,10 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use ledger::rules::CausalRole;
 use ledger::text::one_line;
-use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};
-use ledger::view::hypothesis_review::HypothesisReview;
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use views::hypothesis_board::{HypothesisCard, HypothesisStatus};
+use views::hypothesis_review::HypothesisReview;
 
 /// About two lines of a menu item.
 const MAX_MENU_CHARS: usize = 40;

@@ -14,9 +14,9 @@ use crate::ui::prose::InlineProse;
 use crate::ui::status::Tone;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
-use ledger::view::chip::Chips;
-use ledger::view::hypothesis_table::{Argument, Condition, OpenTest};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::hypothesis_table::{Argument, Condition, OpenTest};
 
 /// The test's own page lists all of its evidence.
 const MAX_EVIDENCE: usize = 2;

@@ -16,8 +16,8 @@ use ledger::rules::{
     HypothesisState, find_dismissal, find_dispute, has_tested_rival, is_candidate, passed_tests,
     root_causes, state_of,
 };
-use ledger::view::item_title::quote_title;
 use leptos::prelude::*;
+use views::item_title::quote_title;
 
 /// Whether the hypothesis is a root cause whose text is a person's conclusion.
 pub(crate) fn is_concluded(state: &State, id: HypothesisId) -> bool {

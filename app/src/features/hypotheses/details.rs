@@ -19,11 +19,11 @@ use ledger::id::HypothesisId;
 use ledger::model::event::Relation;
 use ledger::rules::HypothesisState;
 use ledger::text::{self, one_line};
-use ledger::view::chip::Chips;
-use ledger::view::hypothesis::{HypothesisPage, NextQuestion, NextQuestionReason, hypothesis_page};
-use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus, hypothesis_board};
-use ledger::view::hypothesis_review::{HypothesisReview, HypothesisReviews, review_hypothesis};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::hypothesis::{HypothesisPage, NextQuestion, NextQuestionReason, hypothesis_page};
+use views::hypothesis_board::{HypothesisCard, HypothesisStatus, hypothesis_board};
+use views::hypothesis_review::{HypothesisReview, HypothesisReviews, review_hypothesis};
 
 pub fn render_state_badge(state: HypothesisState) -> impl IntoView {
     status_label(state.into())

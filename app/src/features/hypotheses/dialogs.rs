@@ -20,8 +20,8 @@ use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
 use ledger::model::state::{Hypothesis, State};
 use ledger::model::webhook::WEBHOOK_STREAM;
 use ledger::text::one_line;
-use ledger::view::hypothesis_board::hypothesis_summaries;
 use leptos::prelude::*;
+use views::hypothesis_board::hypothesis_summaries;
 
 const TEST_SUGGESTIONS: [&str; 4] = [
     "It was already present before the impact began",

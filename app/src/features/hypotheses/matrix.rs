@@ -24,14 +24,14 @@ use ledger::model::command::CommandResult;
 use ledger::replay::apply::Touched;
 use ledger::replay::ratings::Ratings;
 use ledger::text::one_line;
-use ledger::view::hypothesis_board::HypothesisCard;
-use ledger::view::hypothesis_review::HypothesisReviews;
-use ledger::view::matrix::{self, Cell, Column, Matrix, Row};
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::Element;
 use std::sync::atomic::{AtomicU64, Ordering};
+use views::hypothesis_board::HypothesisCard;
+use views::hypothesis_review::HypothesisReviews;
+use views::matrix::{self, Cell, Column, Matrix, Row};
 
 /// Outlives the tab, so that reopening it cannot reuse a command ID.
 static RATINGS_SENT: AtomicU64 = AtomicU64::new(0);

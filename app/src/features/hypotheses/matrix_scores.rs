@@ -1,8 +1,8 @@
 //! Explains the scores and the order of the evidence matrix.
 
 use crate::ui::list::CollectView;
-use ledger::view::matrix::{Matrix, Row};
 use leptos::prelude::*;
+use views::matrix::{Matrix, Row};
 
 pub(super) fn render_scoring(matrix: &Matrix) -> AnyView {
     let rows = matrix.rows.iter().filter_map(|row| explain_score(matrix, row));

@@ -11,9 +11,9 @@ use crate::ui::submission::Submission;
 use evidence::display::shorten;
 use ledger::id::HypothesisId;
 use ledger::model::state::{Hypothesis, State};
-use ledger::view::hypothesis_standing::describe_standing;
-use ledger::view::item_title::{item_title, quote_title};
 use leptos::prelude::*;
+use views::hypothesis_standing::describe_standing;
+use views::item_title::{item_title, quote_title};
 
 const MERGE_DIALOG: &str = "merge-hypothesis";
 const UNDO_DIALOG: &str = "undo-merge";

@@ -14,10 +14,10 @@ use crate::ui::time::short_time;
 use ledger::id::{AnyId, EvidenceId, PredictionId};
 use ledger::model::event::Score;
 use ledger::rules::HitRate;
-use ledger::view::chip::Chips;
-use ledger::view::hypothesis::HypothesesPage;
-use ledger::view::prediction::{self, PredictionPage, PredictionRow};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::hypothesis::HypothesesPage;
+use views::prediction::{self, PredictionPage, PredictionRow};
 
 #[component]
 pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {

@@ -9,11 +9,11 @@ use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use ledger::id::{AnyId, HypothesisId};
-use ledger::view::chip::Chips;
-use ledger::view::contradiction::ContradictionRow;
-use ledger::view::hypothesis::HypothesesPage;
-use ledger::view::prediction::PredictionRow;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::contradiction::ContradictionRow;
+use views::hypothesis::HypothesesPage;
+use views::prediction::PredictionRow;
 
 /// The Hypotheses page provides this as context. Elsewhere, rows show nothing related.
 #[derive(Clone, Copy)]

@@ -11,8 +11,8 @@ use ledger::rules::{
     DismissalKind, TestOutcome, evaluate_test, find_dismissal, find_support_conflict,
 };
 use ledger::text::one_line;
-use ledger::view::claim_context::{ConflictRow, name_reopening};
 use leptos::prelude::*;
+use views::claim_context::{ConflictRow, name_reopening};
 
 /// A contradiction has at most twelve sides, and one is the hypothesis. Further findings stay open.
 const MAX_KEPT_FINDINGS: usize = 11;

@@ -8,8 +8,8 @@ use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
 use ledger::model::command::ReportField;
 use ledger::model::state::{Hypothesis, State};
-use ledger::view::finding_uses::{OtherFinding, list_other_findings};
 use leptos::prelude::*;
+use views::finding_uses::{OtherFinding, list_other_findings};
 
 pub(crate) const DIALOG: &str = "state-cause";
 pub(crate) const TITLE: &str = "State the cause";

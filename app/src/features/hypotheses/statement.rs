@@ -7,11 +7,11 @@ use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::status;
 use ledger::rules::CausalRole;
 use ledger::text;
-use ledger::view::chip::Chips;
-use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};
-use ledger::view::hypothesis_review::HypothesisReview;
-use ledger::view::hypothesis_standing::Standing;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::hypothesis_board::{HypothesisCard, HypothesisStatus};
+use views::hypothesis_review::HypothesisReview;
+use views::hypothesis_standing::Standing;
 
 /// A longer text is split into a heading and a body.
 const MAX_HEADING_CHARS: usize = 120;

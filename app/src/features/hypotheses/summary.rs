@@ -3,8 +3,8 @@
 use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use crate::ui::status::{empty_state, status};
-use ledger::view::hypothesis_board::HypothesisStatus;
 use leptos::prelude::*;
+use views::hypothesis_board::HypothesisStatus;
 
 pub(super) fn no_hypotheses() -> AnyView {
     empty_state(Icon::Flask, "No hypotheses yet", "Name a possible cause and how to test it.", None)

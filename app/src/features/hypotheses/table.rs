@@ -17,12 +17,12 @@ use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use ledger::id::HypothesisId;
-use ledger::view::chip::Chips;
-use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};
-use ledger::view::hypothesis_review::{HypothesisReview, HypothesisReviews};
-use ledger::view::hypothesis_standing::Standing;
-use ledger::view::hypothesis_table::TableRow;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::hypothesis_board::{HypothesisCard, HypothesisStatus};
+use views::hypothesis_review::{HypothesisReview, HypothesisReviews};
+use views::hypothesis_standing::Standing;
+use views::hypothesis_table::TableRow;
 
 /// Stores one sentence as a hunch.
 pub(crate) fn render_new_row() -> AnyView {

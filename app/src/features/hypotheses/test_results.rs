@@ -15,12 +15,12 @@ use crate::ui::stream_context::StreamContext;
 use ledger::id::{AnyId, FindingId};
 use ledger::rules::{TestOutcome, TestResult};
 use ledger::text::Prose;
-use ledger::view::chip::Chips;
-use ledger::view::hypothesis::{RefuterCheckRow, RefuterRow};
-use ledger::view::hypothesis_board::HypothesisCard;
-use ledger::view::hypothesis_review::{HypothesisReview, LinkedFinding, StepLine, TestReview};
-use ledger::view::hypothesis_table::introduce_condition;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::hypothesis::{RefuterCheckRow, RefuterRow};
+use views::hypothesis_board::HypothesisCard;
+use views::hypothesis_review::{HypothesisReview, LinkedFinding, StepLine, TestReview};
+use views::hypothesis_table::introduce_condition;
 
 /// The test's own page lists all of its evidence.
 const MAX_EVIDENCE: usize = 2;

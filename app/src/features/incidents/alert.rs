@@ -2,12 +2,12 @@
 
 use crate::api::read::read_paste;
 use crate::ui::reactive::spawn_local;
-use api::records::ParsedPaste;
 use evidence::time::Micros;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
+use service_types::records::ParsedPaste;
 
 pub(super) fn alert_import(form: NodeRef<html::Form>) -> AnyView {
     let input = NodeRef::<html::Textarea>::new();

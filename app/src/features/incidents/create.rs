@@ -13,12 +13,12 @@ use crate::ui::form::{command_id, form_error};
 use crate::ui::list::CollectView;
 use crate::ui::reactive::resource;
 use crate::ui::submission::Submission;
-use api::error::ApiError;
-use api::records::{Colleague, Incidents, SourceDescription};
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
+use service_types::records::{Colleague, Incidents, SourceDescription};
 
 const SEVERITIES: [(&str, &str); 5] = [
     ("1", "SEV 1 (highest)"),

@@ -11,17 +11,17 @@ use crate::ui::prose::InlineProse;
 use crate::ui::reactive::{For, Show, resource};
 use crate::ui::status::{Tone, badge, empty_state, notice, status};
 use crate::ui::time::{time_ago, use_clock};
-use api::records::{IncidentListing, IncidentRemarks, IncidentSummary, Incidents};
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::event::{Occurred, Precision};
 use ledger::text::Prose;
-use ledger::view::chip::{Chips, ItemStatus};
-use ledger::view::duration::StatedDuration;
-use ledger::view::incident_row::IncidentRow;
 use leptos::context::Provider;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::records::{IncidentListing, IncidentRemarks, IncidentSummary, Incidents};
+use views::chip::{Chips, ItemStatus};
+use views::duration::StatedDuration;
+use views::incident_row::IncidentRow;
 
 #[component]
 pub fn IncidentsPage() -> impl IntoView {

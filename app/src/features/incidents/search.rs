@@ -12,12 +12,12 @@ use crate::ui::outcome::OutcomeBadge;
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::submission::Submission;
-use api::records::{Hit, Hits, Incidents};
 use ledger::id::{AnyId, Slug};
-use ledger::view::chip::ItemStatus;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::records::{Hit, Hits, Incidents};
 use std::ops::Range;
+use views::chip::ItemStatus;
 
 /// Shorter words match inside too many others to be worth highlighting.
 const MIN_HIGHLIGHT_BYTES: usize = 3;

@@ -17,9 +17,9 @@ use crate::live::live_view;
 use crate::ui::page::PageContext;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::{AnyId, StreamKey};
-use ledger::view::chip::Chips;
-use ledger::view::item::ItemPage;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::item::ItemPage;
 
 #[component]
 pub(super) fn ItemBody(page: PageContext, initial: ItemData) -> impl IntoView {

@@ -10,9 +10,9 @@ use crate::ui::reactive::Show;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
-use ledger::view::chip::Chips;
-use ledger::view::note::CommentView;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::note::CommentView;
 
 #[component]
 pub(crate) fn CommentThread(

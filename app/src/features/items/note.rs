@@ -11,9 +11,9 @@ use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, notice};
 use crate::ui::time::short_time;
 use ledger::id::Slug;
-use ledger::view::chip::Chips;
-use ledger::view::note::{Author, ParagraphPage, VersionView};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::note::{Author, ParagraphPage, VersionView};
 
 pub(crate) fn render_note(page: ParagraphPage, chips: Signal<Chips>) -> AnyView {
     let (id, entry) = (page.entry.id, page.entry);

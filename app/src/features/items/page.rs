@@ -12,13 +12,13 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::item_url;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::resource;
-use api::error::ApiError;
-use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::view::item::ItemPage;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_params_map, use_query_map};
+use service_types::error::ApiError;
+use service_types::records::Page;
+use views::item::ItemPage;
 
 #[component]
 pub fn ItemPageView() -> impl IntoView {

@@ -19,10 +19,10 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use ledger::id::QuestionId;
 use ledger::text::one_line;
-use ledger::view::chip::Chips;
-use ledger::view::question::{AnswerView, QuestionPage, QuestionRow, QuestionState};
-use ledger::view::question_status::{StatusKind, list_verdicts};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::question::{AnswerView, QuestionPage, QuestionRow, QuestionState};
+use views::question_status::{StatusKind, list_verdicts};
 
 pub fn render_question_page(page: QuestionPage, context: StreamContext) -> AnyView {
     let (row, chips) = (page.row, context.chips);

@@ -17,10 +17,10 @@ use crate::ui::form::{CommandSeed, command_id, form_error};
 use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::query_fields::{Draft, Fields};
-use api::explore::{LogQuery, Task};
-use api::records::{RunStarted, SourceDescription};
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
+use service_types::explore::{LogQuery, Task};
+use service_types::records::{RunStarted, SourceDescription};
 
 #[component]
 pub(crate) fn SearchBar(

@@ -10,9 +10,9 @@ use crate::ui::menu::MenuItem;
 use crate::ui::query_fields::Fields;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::time::{use_time_context, use_wall_clock};
-use api::explore::{Baseline, Content, Exploration};
 use evidence::time::Window;
 use leptos::prelude::*;
+use service_types::explore::{Baseline, Content, Exploration};
 use web_sys::SubmitEvent;
 
 /// The label of each preset, and how many seconds it lies before the window.

@@ -13,13 +13,13 @@ use crate::ui::count::grouped;
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
-use api::explore::{Content, SampleSize, Status};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::text::one_line;
-use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use leptos::html;
 use leptos::prelude::*;
+use service_types::explore::{Content, SampleSize, Status};
+use views::evidence::{EvidenceBody, EvidencePage};
 
 /// A long pattern would fill the finding that cites it.
 const MAX_QUOTED_CHARS: usize = 80;

@@ -4,8 +4,8 @@ use super::search::Search;
 use super::task::{Outcome, follow};
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
-use api::explore::{Content, Task};
 use leptos::prelude::*;
+use service_types::explore::{Content, Task};
 use std::time::Duration;
 
 /// Each request is recorded, so none is sent while the user types.

@@ -8,14 +8,14 @@ use crate::live::Live;
 use crate::ui::item::context::{ShownResult, can_write};
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
-use api::explore::{Content, Exploration, Filter, LinesView, LogQuery, Status, Task};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::{Progress, State};
-use ledger::view::evidence::EvidencePage;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
+use service_types::explore::{Content, Exploration, Filter, LinesView, LogQuery, Status, Task};
 use std::mem::discriminant;
+use views::evidence::EvidencePage;
 
 /// The result that was loaded with the page, so the server can render it. Provided as context.
 #[derive(Clone, Default, Serialize, Deserialize)]

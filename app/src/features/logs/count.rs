@@ -6,10 +6,10 @@ use super::search::to_query;
 use crate::ui::field::{Checkbox, SelectField};
 use crate::ui::reactive::Show;
 use crate::ui::result_table::render_table;
-use api::explore::{Content, Task};
 use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
+use service_types::explore::{Content, Task};
 use web_sys::{FormData, HtmlFormElement};
 
 #[component]

@@ -10,11 +10,11 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::reactive::{For, Show};
-use api::explore::{
-    Baseline, Condition, FieldSummary, FieldValue, FieldsView, Filter, SampleSize, Selection, Task,
-};
 use evidence::telemetry::Roles;
 use leptos::prelude::*;
+use service_types::explore::{
+    Baseline, Condition, FieldSummary, FieldValue, FieldsView, Filter, SampleSize, Selection, Task,
+};
 
 /// The values of a field with more are not offered for selecting lines, as they would flood the menu.
 const MAX_DISTINCT: u64 = 10;

@@ -9,8 +9,10 @@ use crate::ui::count::{grouped, grouped_len};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::reactive::{For, Show};
-use api::explore::{Condition, Content, FieldSummary, Filter, LinesView, Task, ValueCount};
 use leptos::prelude::*;
+use service_types::explore::{
+    Condition, Content, FieldSummary, Filter, LinesView, Task, ValueCount,
+};
 use web_sys::HtmlDetailsElement;
 
 /// The parts of the list, from the top. Within each, the fields are in the order of their names.

@@ -5,10 +5,10 @@ use super::context::LogContext;
 use super::search::Search;
 use crate::ui::field::{SelectField, options};
 use crate::ui::icon::{Icon, icon};
-use api::explore::{Condition, Filter};
 use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
+use service_types::explore::{Condition, Filter};
 use web_sys::FormData;
 
 /// A condition that the form offers.

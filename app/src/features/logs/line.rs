@@ -11,8 +11,6 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::time::format_local;
-use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
-use api::traces;
 use evidence::logs::headline::summarize;
 use evidence::telemetry::{find_instance, is_trace_id};
 use evidence::time::{Micros, Window, Zone};
@@ -20,6 +18,8 @@ use ledger::model::state::State;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
+use service_types::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
+use service_types::traces;
 
 /// A longer value, such as a stack trace, gets a row of its own and no filter.
 const MAX_VALUE_BYTES: usize = 200;

@@ -11,8 +11,8 @@ use crate::ui::count::grouped_len;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::reactive::Show;
-use api::explore::{Baseline, Change, PatternRow, PatternsView, Selection, Task};
 use leptos::prelude::*;
+use service_types::explore::{Baseline, Change, PatternRow, PatternsView, Selection, Task};
 
 /// How many rows are shown at first, which is about a screen.
 const FIRST_ROWS: usize = 12;

@@ -8,15 +8,15 @@ use crate::ui::menu::MenuItem;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use api::explore::{
-    Baseline, FieldSummary, Filter, Language, LogQuery, LogSearch, Selection, Sort, Task,
-};
-use api::records::RunStarted;
 use evidence::query::Query;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use service_types::explore::{
+    Baseline, FieldSummary, Filter, Language, LogQuery, LogSearch, Selection, Sort, Task,
+};
+use service_types::records::RunStarted;
 
 /// A language that the bar offers.
 #[derive(Clone, Copy)]

@@ -8,8 +8,8 @@ use super::task::Outcome;
 use crate::ui::count::format_portion;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::{For, Show, effect, spawn_local};
-use api::explore::{Content, LinesView, LogLine, Sort, Task};
 use leptos::prelude::*;
+use service_types::explore::{Content, LinesView, LogLine, Sort, Task};
 
 #[component]
 pub(super) fn LineTable(context: LogContext, columns: Columns) -> impl IntoView {

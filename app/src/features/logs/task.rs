@@ -6,14 +6,14 @@ use crate::ui::error::describe;
 use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, notice};
-use api::error::ApiError;
-use api::explore::{Content, Exploration, Language, LogQuery, Status, Task};
-use api::records::RunStarted;
 use evidence::time::Micros;
 use futures::future::LocalBoxFuture;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::Serialize;
+use service_types::error::ApiError;
+use service_types::explore::{Content, Exploration, Language, LogQuery, Status, Task};
+use service_types::records::RunStarted;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 

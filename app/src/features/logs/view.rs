@@ -15,12 +15,12 @@ use crate::ui::dialog::Overlays;
 use crate::ui::item::context::is_in_drawer;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::{For, Show, effect};
-use api::explore::{LogQuery, Task};
 use ledger::id::EvidenceId;
-use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::use_navigate;
+use service_types::explore::{LogQuery, Task};
+use views::evidence::{EvidenceBody, EvidencePage};
 
 const TABS: [(Tab, &str); 4] = [
     (Tab::Lines, "Lines"),

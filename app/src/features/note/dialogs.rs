@@ -7,9 +7,9 @@ use crate::live::live_view;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{TextAreaField, TextField};
 use crate::ui::submission::Submission;
-use ledger::view::note::paragraph_page;
-use ledger::view::pass_summary::{PassDraft, pass_draft};
 use leptos::prelude::*;
+use views::note::paragraph_page;
+use views::pass_summary::{PassDraft, pass_draft};
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {

@@ -19,12 +19,12 @@ use crate::ui::time::{format_local, short_time};
 use evidence::time::{Micros, Zone};
 use ledger::id::{AnyId, FindingId};
 use ledger::model::event::Score;
-use ledger::view::chip::Chips;
-use ledger::view::contradiction::ContradictionRow;
-use ledger::view::note::{Author, NoteEntry, PassView};
-use ledger::view::note_feed::{NoteRow, folded_text};
-use ledger::view::reversal::Reversal;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::contradiction::ContradictionRow;
+use views::note::{Author, NoteEntry, PassView};
+use views::note_feed::{NoteRow, folded_text};
+use views::reversal::Reversal;
 
 /// Provided as context, because a note entry has no fields for these.
 #[derive(Clone, Copy)]

@@ -1,9 +1,9 @@
 //! The rows of the running note, with each retraction and ruling at its own time.
 
 use evidence::time::Micros;
-use ledger::view::chip::Chips;
-use ledger::view::note_feed::{NoteFeed, NoteRow};
-use ledger::view::reversal::{Reversal, Reversals};
+use views::chip::Chips;
+use views::note_feed::{NoteFeed, NoteRow};
+use views::reversal::{Reversal, Reversals};
 
 #[derive(Clone, PartialEq)]
 pub(crate) struct Feed {

@@ -20,11 +20,11 @@ use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
 use ledger::id::FindingId;
-use ledger::view::contradiction::ContradictionRow;
-use ledger::view::note_feed::NoteRow;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use leptos_router::params::ParamsMap;
+use views::contradiction::ContradictionRow;
+use views::note_feed::NoteRow;
 
 const INITIAL_ENTRIES: usize = 20;
 const ENTRIES_PER_STEP: usize = 50;

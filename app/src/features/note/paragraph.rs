@@ -14,9 +14,9 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::ParagraphId;
-use ledger::view::chip::Chips;
-use ledger::view::note::{NoteEntry, VersionView};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::note::{NoteEntry, VersionView};
 
 /// Saves a new version. In a conflict, it starts with the texts of all versions.
 #[component]

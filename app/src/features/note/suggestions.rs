@@ -2,7 +2,7 @@
 
 use ledger::model::actor::Names;
 use ledger::model::state::State;
-use ledger::view::chip::find_items;
+use views::chip::find_items;
 
 const MAX_SUGGESTIONS: usize = 6;
 

@@ -13,11 +13,11 @@ use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
 use evidence::time::Micros;
 use ledger::id::AnyId;
-use ledger::view::note::Author;
-use ledger::view::note_feed::NoteRow;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
+use views::note::Author;
+use views::note_feed::NoteRow;
 
 /// An entry that arrives later than this was written while the computer was asleep or offline.
 const MAX_DELAY_SECS: i64 = 60;

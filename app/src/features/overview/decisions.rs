@@ -10,8 +10,8 @@ use crate::ui::list::CollectView;
 use crate::ui::markdown::render_one_line;
 use crate::ui::page::PageContext;
 use ledger::rules::action_status::ActionStatus;
-use ledger::view::action_summary::ActionSummary;
 use leptos::prelude::*;
+use views::action_summary::ActionSummary;
 
 const MAX_ROWS: usize = 2;
 /// About two lines. Texts are never cut, so a second row is left out if both are longer than this.

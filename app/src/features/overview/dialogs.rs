@@ -19,10 +19,10 @@ use crate::ui::time::{short_time, time_ago, use_clock};
 use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::subjects::alert::transfers::find_movable_alert;
 use ledger::text::{Prose as Text, one_line};
-use ledger::view::investigation::WrittenView;
-use ledger::view::item_title::describe_stale_summary;
-use ledger::view::overview::{offer_drafts, status_summary};
 use leptos::prelude::*;
+use views::investigation::WrittenView;
+use views::item_title::describe_stale_summary;
+use views::overview::{offer_drafts, status_summary};
 
 /// About three lines of a dialog.
 const MAX_ALERT_CHARS: usize = 240;

@@ -5,8 +5,8 @@ use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
-use ledger::view::overview::SetupProgress;
 use leptos::prelude::*;
+use views::overview::SetupProgress;
 
 struct Step {
     title: &'static str,

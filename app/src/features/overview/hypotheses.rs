@@ -9,10 +9,10 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::status;
 use ledger::id::HypothesisId;
-use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
-use ledger::view::hypothesis_standing::Standing;
-use ledger::view::overview::{HypothesisDetails, Overview};
 use leptos::prelude::*;
+use views::hypothesis_board::{HypothesisStatus, HypothesisSummary};
+use views::hypothesis_standing::Standing;
+use views::overview::{HypothesisDetails, Overview};
 
 /// More rows would not fit a laptop's screen beneath the timeline.
 const MAX_CANDIDATES: usize = 4;

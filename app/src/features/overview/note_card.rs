@@ -10,13 +10,13 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::tabs::{TabPanel, Tabs};
 use crate::ui::time::short_time;
-use ledger::view::action_summary::ActionSummary;
-use ledger::view::activity::Activity;
-use ledger::view::overview::Overview;
-use ledger::view::reversal::Reversals;
-use ledger::view::work::Work;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use views::action_summary::ActionSummary;
+use views::activity::Activity;
+use views::overview::Overview;
+use views::reversal::Reversals;
+use views::work::Work;
 
 pub(super) fn render_note_card(
     page: PageContext,

@@ -21,10 +21,10 @@ use ledger::id::AnyId;
 use ledger::model::event::IncidentState;
 use ledger::rules::drafts::Drafts;
 use ledger::text::{Prose as Text, abridge};
-use ledger::view::chip::Chips;
-use ledger::view::investigation::WrittenView;
-use ledger::view::overview::StatusSummary;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::investigation::WrittenView;
+use views::overview::StatusSummary;
 
 /// A status or next step of this length is shown whole, so that a decision needs no further click.
 const MAX_DECISION_CHARS: usize = 320;

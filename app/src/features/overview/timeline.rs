@@ -10,10 +10,10 @@ use crate::ui::reactive::Show;
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
 use ledger::model::event::{EntryType, Occurred, Precision};
-use ledger::timeline::Category;
-use ledger::view::overview::Overview;
-use ledger::view::timeline_list::StripEntry;
 use leptos::prelude::*;
+use views::overview::Overview;
+use views::timeline_drawing::Category;
+use views::timeline_list::StripEntry;
 
 /// `render_episodes` draws the alert or the history of the fault, if they are not on top of the page.
 ///

@@ -11,9 +11,9 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use ledger::id::{ActionId, ActorId, AnyId, QuestionId};
-use ledger::view::overview::Overview;
-use ledger::view::work::{Task, Work};
 use leptos::prelude::*;
+use views::overview::Overview;
+use views::work::{Task, Work};
 
 /// A line of the list. It is drawn again only when its content changes, so open menus stay open.
 #[derive(Clone, Hash)]

@@ -14,9 +14,9 @@ use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::time_ago;
-use ledger::view::arrival::{Arrival, Statement, build_arrival};
-use ledger::view::parts::StreamLink;
 use leptos::prelude::*;
+use views::arrival::{Arrival, Statement, build_arrival};
+use views::parts::StreamLink;
 
 pub(crate) fn render_arrival(page: PageContext, data: ArrivalData) -> AnyView {
     let ArrivalData { arrival, leads } = data;

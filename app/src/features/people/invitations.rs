@@ -13,12 +13,12 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::submission::Submission;
-use api::records::ActiveLink;
 use ledger::access::invitations::list_streams;
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
 use leptos::html;
 use leptos::prelude::*;
+use service_types::records::ActiveLink;
 
 impl FormResponse for Invitations {}
 

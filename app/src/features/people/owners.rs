@@ -10,8 +10,8 @@ use ledger::access::stream_requests::list_applicants;
 use ledger::id::{ActorId, StreamKey};
 use ledger::model::event::Role;
 use ledger::model::state::Stream;
-use ledger::view::hypothesis_standing::needs_answer;
 use leptos::prelude::*;
+use views::hypothesis_standing::needs_answer;
 
 /// The choice of a new owner for one stream.
 #[derive(Clone)]

@@ -21,9 +21,6 @@ use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::credentials::MemberAgent;
-use api::error::ApiError;
-use api::records::{Colleague, Page, Roster};
 use evidence::time::Micros;
 use ledger::access::solo::find_solo_start;
 use ledger::id::Slug;
@@ -33,6 +30,9 @@ use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use serde::{Deserialize, Serialize};
 use server_fn::ServerFn;
+use service_types::credentials::MemberAgent;
+use service_types::error::ApiError;
+use service_types::records::{Colleague, Page, Roster};
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct People {

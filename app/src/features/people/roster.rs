@@ -10,12 +10,12 @@ use crate::ui::reactive::For;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::table::action_table;
 use crate::ui::time::time_ago;
-use api::credentials::MemberAgent;
-use api::records::{AgentRole, MemberKind, Roster, RosterMember, TokenInfo, TokenScope};
 use ledger::access::agents::SeatRole;
 use ledger::id::ActorId;
 use ledger::model::event::Role;
 use leptos::prelude::*;
+use service_types::credentials::MemberAgent;
+use service_types::records::{AgentRole, MemberKind, Roster, RosterMember, TokenInfo, TokenScope};
 
 #[derive(Clone, PartialEq)]
 struct MemberRow {

@@ -8,8 +8,8 @@ use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::form::FormResponse;
 use crate::ui::submission::Submission;
-use api::records::{IssuedToken, NewToken, TokenInfo};
 use leptos::prelude::*;
+use service_types::records::{IssuedToken, NewToken, TokenInfo};
 
 impl FormResponse for IssuedToken {}
 

@@ -13,11 +13,11 @@ use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::submission::Submission;
-use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult};
 use ledger::text::Prose;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use service_types::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult};
+use views::chip::Chips;
 
 const COLUMNS: [&str; 5] = ["Result", "Check", "Measured", "Matches if", "Evidence"];
 

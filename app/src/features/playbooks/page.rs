@@ -15,13 +15,15 @@ use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{For, Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
-use api::error::ApiError;
-use api::playbooks::{CheckRun, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
-use api::records::Page;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_query_map};
 use leptos_router::params::ParamsMap;
+use service_types::error::ApiError;
+use service_types::playbooks::{
+    CheckRun, CheckStatus, PlaybookReport, PlaybookResult, RunSelection,
+};
+use service_types::records::Page;
 
 const TITLE: &str = "Playbook checks";
 const FILES_ONLY: &str = "Uploaded files, any time";

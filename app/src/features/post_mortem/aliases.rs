@@ -5,8 +5,8 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use ledger::model::event::Profile;
-use ledger::post_mortem::pages::PostMortemPage;
 use leptos::prelude::*;
+use report::pages::PostMortemPage;
 use server_fn::ServerFn;
 
 /// Replacements for internal names in the management and customer versions.

@@ -4,8 +4,8 @@ use crate::api::post_mortem::AcceptForCustomers;
 use crate::ui::dialog::dialog_button;
 use crate::ui::menu::render_command;
 use crate::ui::status::{Tone, notice};
-use ledger::post_mortem::{CustomerDraft, CustomerStatus};
 use leptos::prelude::*;
+use report::{CustomerDraft, CustomerStatus};
 use server_fn::ServerFn;
 
 /// Accepts exactly the draft that is shown, even if the incident changes meanwhile.

@@ -19,9 +19,9 @@ use ledger::model::authoring::{ReportEdit, SectionKey};
 use ledger::model::command::ReportField;
 use ledger::model::event::{Profile, Role};
 use ledger::model::state::FollowUp;
-use ledger::post_mortem::{CustomerDraft, Difference, describe_correction};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
+use report::{CustomerDraft, Difference, describe_correction};
 use serde_json::json;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -9,9 +9,9 @@ use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
 use crate::ui::toast::Toasts;
 use ledger::model::event::Profile;
-use ledger::post_mortem::Appendix;
-use ledger::post_mortem::pages::PostMortemPage;
+use ledger::model::publication::Appendix;
 use leptos::prelude::*;
+use report::pages::PostMortemPage;
 
 pub(super) fn audience_label(profile: Profile) -> String {
     crate::format::capitalize(audience_name(profile))

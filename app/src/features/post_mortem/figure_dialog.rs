@@ -10,17 +10,18 @@ use crate::ui::proof_preview::render_proof_preview;
 use crate::ui::submission::Submission;
 use evidence::display::{capitalize, shorten};
 use evidence::time::Micros;
+use ledger::claim::label_time;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::state::State;
-use ledger::post_mortem::placed_figures::{list_usual_marks, resolve_figure};
-use ledger::proof::{FigureRequest, label_time};
 use ledger::rules::evidence_title::title_evidence;
 use ledger::text::figure::{Figure, LabelledTime, MarkName, format_lines};
 use ledger::text::one_line;
 use leptos::prelude::*;
+use report::placed_figures::{list_usual_marks, resolve_figure};
 use server_fn::ServerFn;
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use views::proof::FigureRequest;
 
 /// A longer option would be wider than the dialog.
 const MAX_OPTION_CHARS: usize = 80;

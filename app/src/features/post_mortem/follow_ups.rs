@@ -12,11 +12,11 @@ use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::time::use_clock;
 use ledger::id::Slug;
-use ledger::post_mortem::pages::PostMortemPage;
-use ledger::view::chip::Chips;
-use ledger::view::follow_up::{FollowUpPage, FollowUpRow, is_overdue};
 use leptos::prelude::*;
+use report::pages::PostMortemPage;
 use server_fn::ServerFn;
+use views::chip::Chips;
+use views::follow_up::{FollowUpPage, FollowUpRow, is_overdue};
 
 #[component]
 pub fn FollowUps(

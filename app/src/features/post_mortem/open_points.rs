@@ -9,11 +9,12 @@ use crate::ui::reactive::For;
 use ledger::id::AnyId;
 use ledger::model::authoring::SectionKey;
 use ledger::model::event::{Part, Profile};
-use ledger::post_mortem::pages::PostMortemPage;
-use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
-use ledger::view::chip::Chips;
+use ledger::model::publication::Place;
 use leptos::prelude::*;
+use report::pages::PostMortemPage;
+use report::{IMPACT_GAP, Lint, NumberPoints, UNRESOLVED_GAP};
 use std::collections::BTreeSet;
+use views::chip::Chips;
 
 const RETRACTIONS: &str = "Affected by a retraction or failed test";
 

@@ -24,9 +24,9 @@ use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, notice};
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::event::Profile;
-use ledger::post_mortem::pages::{PostMortemPage, PostMortemPreview};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use report::pages::{PostMortemPage, PostMortemPreview};
 
 const AUDIENCES: [Profile; 3] = [Profile::Internal, Profile::Management, Profile::Customer];
 

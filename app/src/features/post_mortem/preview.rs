@@ -1,7 +1,7 @@
 //! Shows a document with the renderer of the HTML export.
 
 use ledger::id::{AnyId, Slug};
-use ledger::post_mortem::{Article, Attachments, Charts, Document, charts_of, is_internal};
+use report::{Article, Attachments, Charts, Document, charts_of, is_internal};
 use safe_html::format_html;
 
 pub(super) const PREVIEW_ID: &str = "post-mortem-text";

@@ -4,9 +4,9 @@ use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
-use ledger::post_mortem::UNRESOLVED_GAP;
 use ledger::rules::may_be_mitigated;
 use leptos::prelude::*;
+use report::UNRESOLVED_GAP;
 
 pub(super) fn offer_status_change(page: PageContext, gaps: Memo<Vec<String>>) -> AnyView {
     let has_acted = live_view(false, |live| Some(may_be_mitigated(&live.state)));

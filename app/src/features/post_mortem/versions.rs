@@ -8,9 +8,9 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::status::{Tone, badge, notice, status};
 use ledger::id::{AnyId, Slug};
-use ledger::post_mortem::pages::{PostMortemPage, PostMortemPreview, VersionRow};
-use ledger::post_mortem::published::LaterRetractions;
 use leptos::prelude::*;
+use report::pages::{PostMortemPage, PostMortemPreview, VersionRow};
+use report::published::LaterRetractions;
 use server_fn::ServerFn;
 
 /// Names the newest version for the page's audience.

@@ -6,12 +6,12 @@ use crate::api::write::RunQuery;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
 use crate::ui::submission::Submission;
-use api::error::ApiError;
-use api::records::RunStarted;
 use ledger::id::{EvidenceId, QuestionId};
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 use leptos_router::location::Url;
+use service_types::error::ApiError;
+use service_types::records::RunStarted;
 
 /// The URL parameters with the texts of the added queries. More than four charts would not be in
 /// view together.

@@ -9,10 +9,10 @@ use crate::ui::error::FormError;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::query_fields::Draft;
 use crate::ui::reactive::For;
-use api::records::{RunStarted, SourceDescription};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
+use service_types::records::{RunStarted, SourceDescription};
 
 const BUTTON_ID: &str = "add-query";
 

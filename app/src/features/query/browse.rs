@@ -3,11 +3,11 @@
 use super::examples::link_examples;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::MenuItem;
-use api::records::SourceDescription;
 use ledger::id::Slug;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
+use service_types::records::SourceDescription;
 
 /// Renders nothing for a source that has none of its items.
 #[component]

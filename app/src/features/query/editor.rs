@@ -29,16 +29,16 @@ use crate::ui::reactive::{Show, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::{use_clock, use_time_context};
-use api::plan::plan_query;
-use api::records::{RunStarted, SourceDescription};
 use evidence::query::connector::Language;
 use evidence::time::{Micros, Window};
 use ledger::id::{QuestionId, Slug};
-use ledger::view::describe_result;
 use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::plan::plan_query;
+use service_types::records::{RunStarted, SourceDescription};
+use views::describe_result;
 
 pub(super) const FORM_ID: &str = "run";
 

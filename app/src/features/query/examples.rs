@@ -7,12 +7,12 @@ use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::Show;
 use evidence::query::{Query, query_title};
-use ledger::view::evidence::EvidencePage;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlFormElement;
 use leptos_router::hooks::use_location;
+use views::evidence::EvidencePage;
 
 /// The URL parameter that opens the list.
 const PARAM: &str = "recorded";

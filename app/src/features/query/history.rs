@@ -5,9 +5,9 @@ use crate::ui::icon::Icon;
 use crate::ui::outcome::render_short_outcome;
 use crate::ui::status::{Tone, badge};
 use crate::ui::time::short_time;
-use ledger::view::chip::Chips;
-use ledger::view::stream::HistoryRow;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::stream::HistoryRow;
 
 pub(crate) fn render_runs(rows: Vec<HistoryRow>, chips: Signal<Chips>) -> AnyView {
     let rows = rows.into_iter().map(|row| {

@@ -7,12 +7,12 @@ use crate::ui::list::CollectView;
 use crate::ui::query_fields::Draft;
 use crate::ui::reactive::{Show, effect, spawn_local};
 use crate::ui::stream_context::StreamContext;
-use api::error::ApiError;
-use api::metrics::{MetricEntry, MetricListing, MetricSearch};
 use evidence::telemetry::FAMILY_SUFFIXES;
 use ledger::id::Slug;
 use leptos::html;
 use leptos::prelude::*;
+use service_types::error::ApiError;
+use service_types::metrics::{MetricEntry, MetricListing, MetricSearch};
 use std::time::Duration;
 
 const TYPING_PAUSE: Duration = Duration::from_millis(200);

@@ -4,11 +4,11 @@ use super::form::{OptionField, OptionsMenu, render_language_choice};
 use crate::live::Live;
 use crate::ui::field::hidden;
 use crate::ui::query_fields::Draft;
-use api::plan::INSTANT;
-use api::records::SourceDescription;
 use evidence::query::connector::{Field, FieldName, Language};
 use ledger::text::one_line;
 use leptos::prelude::*;
+use service_types::plan::INSTANT;
+use service_types::records::SourceDescription;
 
 const MAX_OPTION_CHARS: usize = 60;
 

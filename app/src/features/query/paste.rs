@@ -10,13 +10,13 @@ use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use api::records::{ParsedPaste, SourceDescription};
 use evidence::display::shorten;
 use evidence::query::Query;
 use ledger::id::Slug;
 use leptos::ev::{Event, KeyboardEvent};
 use leptos::html;
 use leptos::prelude::*;
+use service_types::records::{ParsedPaste, SourceDescription};
 
 const MAX_TITLE_CHARS: usize = 160;
 

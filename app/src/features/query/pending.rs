@@ -10,10 +10,10 @@ use crate::ui::reactive::Show;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
-use api::records::QueuedQuery;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
+use service_types::records::QueuedQuery;
 
 #[component]
 pub fn Pending(

@@ -5,12 +5,12 @@ use crate::format::capitalize;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
-use api::records::Offer;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::duration_text;
 use ledger::id::QuestionId;
 use leptos::prelude::*;
+use service_types::records::Offer;
 
 #[component]
 pub fn NotSent(

@@ -7,9 +7,9 @@ use crate::live::Live;
 use crate::ui::dom::closest;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
-use api::records::RunStarted;
 use leptos::prelude::*;
 use leptos::web_sys::Event;
+use service_types::records::RunStarted;
 use std::cell::Cell;
 
 thread_local! {

@@ -12,17 +12,17 @@ use crate::ui::query_fields::{Draft, Fields, format_field_time};
 use crate::ui::query_string::with_param;
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
-use api::plan::{Plan, Step, choose_step};
-use api::records::SourceDescription;
-use api::restrictions::SourceRestriction;
 use evidence::query::Query;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::event::SourceMode;
-use ledger::view::evidence::EvidenceBody;
 use leptos::prelude::*;
 use leptos::web_sys::Event;
 use serde::Deserialize;
+use service_types::plan::{Plan, Step, choose_step};
+use service_types::records::SourceDescription;
+use service_types::restrictions::SourceRestriction;
+use views::evidence::EvidenceBody;
 
 /// Bubbles from a chart at the end of a drag, before `app/web/src/zoom-history.js` adds an entry to
 /// the browser's history.

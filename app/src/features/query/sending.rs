@@ -5,9 +5,9 @@ use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::query_fields::Fields;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use api::records::RunStarted;
 use ledger::id::{QuestionId, Slug};
 use leptos::prelude::*;
+use service_types::records::RunStarted;
 
 /// Each call of the returned function is a new command. `origin` keeps its IDs apart from those of
 /// other senders.

@@ -22,13 +22,13 @@ use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use api::records::{RunStarted, SourceDescription};
-use api::tools::ToolForm;
 use evidence::query::mcp::LANGUAGE;
 use ledger::id::Slug;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
+use service_types::records::{RunStarted, SourceDescription};
+use service_types::tools::ToolForm;
 
 /// The URL parameter that replaces the fields with the call's text.
 pub(crate) const AS_TEXT_PARAM: &str = "as_text";

@@ -5,11 +5,11 @@ use crate::ui::field::{hidden, render_options};
 use crate::ui::list::CollectView;
 use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::effect;
-use api::error::ApiError;
-use api::tools::{Control, ToolField};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
+use service_types::error::ApiError;
+use service_types::tools::{Control, ToolField};
 
 /// `values` follows what is typed. The field that `error` names is marked and gets the focus.
 pub(super) fn render_fields(

@@ -13,16 +13,16 @@ use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::{use_clock, use_time_context};
 use crate::ui::toast::Toasts;
-use api::plan::{Step, plan_query};
-use api::records::SourceDescription;
-use api::traps::TrapWarning;
 use ledger::id::{EvidenceId, Slug};
-use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 use serde::{Deserialize, Serialize};
+use service_types::plan::{Step, plan_query};
+use service_types::records::SourceDescription;
+use service_types::traps::TrapWarning;
 use std::time::Duration;
+use views::evidence::{EvidenceBody, EvidencePage};
 
 const TYPING_PAUSE: Duration = Duration::from_millis(300);
 

@@ -15,8 +15,8 @@ use ledger::id::QuestionId;
 use ledger::model::event::QuestionEnd;
 use ledger::model::state::Question;
 use ledger::text::one_line;
-use ledger::view::question_status::find_status;
 use leptos::prelude::*;
+use views::question_status::find_status;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let build: fn(&DialogRequest<'_>, &Question) -> Dialog = match request.name {

@@ -6,9 +6,9 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use ledger::id::QuestionId;
-use ledger::view::question::{QuestionRow, QuestionState};
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use views::question::{QuestionRow, QuestionState};
 
 pub(super) fn list_actions(page: PageContext, row: &QuestionRow) -> Vec<MenuItem> {
     if row.is_closed() || !page.can_write() {

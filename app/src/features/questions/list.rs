@@ -10,11 +10,11 @@ use crate::ui::reactive::{For, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use ledger::id::QuestionId;
-use ledger::view::chip::Chips;
-use ledger::view::question::{QuestionRow, QuestionState};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use views::chip::Chips;
+use views::question::{QuestionRow, QuestionState};
 
 /// Shows the first `limit` questions, and the rest on request.
 #[component]

@@ -11,10 +11,10 @@ use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use crate::ui::time::{time_ago, use_clock};
 use ledger::model::event::QuestionEnd;
-use ledger::view::chip::Chips;
-use ledger::view::question::{QuestionRow, QuestionState};
-use ledger::view::question_status::{QuestionStatus, StatusKind};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::question::{QuestionRow, QuestionState};
+use views::question_status::{QuestionStatus, StatusKind};
 
 const UNREAD_WARNING_SECS: i64 = 5 * 60;
 

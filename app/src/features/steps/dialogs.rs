@@ -12,8 +12,8 @@ use ledger::model::state::{Hypothesis, State};
 use ledger::rules::steps::rows::draft_steps;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::text::headline;
-use ledger::view::hypothesis_review::review_hypothesis;
 use leptos::prelude::*;
+use views::hypothesis_review::review_hypothesis;
 
 const MAX_CHOICE_CHARS: usize = 50;
 /// This many steps can be added at once. CSS shows each blank row once the one above is filled.

@@ -15,9 +15,9 @@ use crate::ui::status::{Tone, status};
 use evidence::time::Micros;
 use ledger::rules::steps::StepRole;
 use ledger::rules::steps::rows::StepRow;
-use ledger::view::chip::Chips;
-use ledger::view::steps::StepsView;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::steps::StepsView;
 
 /// Each step has the author and the menu of its finding.
 pub(crate) fn render_chain_with_authors(view: StepsView) -> AnyView {

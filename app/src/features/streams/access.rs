@@ -12,11 +12,11 @@ use crate::ui::query_fields::Fields;
 use crate::ui::query_string::find_param;
 use crate::ui::status::{Tone, notice};
 use ledger::model::event::Role;
-use ledger::view::header::Me;
-use ledger::view::stream::StreamCard;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 use server_fn::ServerFn;
+use views::header::Me;
+use views::stream::StreamCard;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QueryAccess {

@@ -10,9 +10,9 @@ use crate::ui::page::PageContext;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::{QuestionId, StreamKey};
 use ledger::model::state::Stream;
-use ledger::view::chip::Chips;
 use leptos::context::Provider;
 use leptos::prelude::*;
+use views::chip::Chips;
 
 /// The menu of the stream's page. It also takes the files that are dropped anywhere on the page.
 pub(super) fn render_attach_menu(

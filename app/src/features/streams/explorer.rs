@@ -15,14 +15,14 @@ use crate::ui::query_fields::Fields;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
-use api::explore::{LogQuery, LogSearch};
-use api::records::SourceDescription;
 use evidence::query::Query;
 use ledger::id::EvidenceId;
-use ledger::view::evidence::EvidenceBody;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_location, use_navigate};
+use service_types::explore::{LogQuery, LogSearch};
+use service_types::records::SourceDescription;
+use views::evidence::EvidenceBody;
 
 /// The parameters of a link that is meant for the query editor, unless it also has `explore`.
 const EDITOR_PARAMS: [&str; 3] = ["language", "text", "paste"];

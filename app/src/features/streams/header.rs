@@ -11,10 +11,10 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
-use api::records::SourceDescription;
-use ledger::view::stream::StreamCard;
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use service_types::records::SourceDescription;
+use views::stream::StreamCard;
 
 #[component]
 pub(super) fn StreamHeader(

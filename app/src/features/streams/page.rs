@@ -34,23 +34,23 @@ use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
 use crate::ui::reactive::{For, effect, resource};
 use crate::ui::stream_context::StreamContext;
-use api::error::ApiError;
-use api::records::{Frame, Page, ParsedPaste, SourceDescription};
-use api::restrictions::SourceRestriction;
-use api::tools::ToolForm;
 use evidence::query::Query;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
-use ledger::view::evidence::EvidenceBody;
-use ledger::view::question::QuestionRow;
-use ledger::view::stream::StreamCard;
-use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_location, use_navigate, use_params_map, use_query_map};
 use leptos_router::location::Url;
 use leptos_router::params::ParamsMap;
 use serde::{Deserialize, Serialize};
+use service_types::error::ApiError;
+use service_types::records::{Frame, Page, ParsedPaste, SourceDescription};
+use service_types::restrictions::SourceRestriction;
+use service_types::tools::ToolForm;
+use views::evidence::EvidenceBody;
+use views::question::QuestionRow;
+use views::stream::StreamCard;
+use views::workspace::Workspace;
 
 #[component]
 pub fn StreamPageView() -> impl IntoView {

@@ -14,9 +14,9 @@ use crate::ui::reactive::{For, Show};
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::EvidenceId;
-use ledger::view::record::RecordFilter;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
+use views::record::RecordFilter;
 
 pub(super) const FILTER_PARAM: &str = "list";
 pub(super) const PAGE_PARAM: &str = "entries";

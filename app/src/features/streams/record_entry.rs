@@ -17,10 +17,10 @@ use crate::ui::status::{Tone, status};
 use crate::ui::time::short_time;
 use ledger::id::{AnyId, EvidenceId, HypothesisId};
 use ledger::text::Prose;
-use ledger::view::chip::{Chips, ItemStatus};
-use ledger::view::record::{EntryContent, EntryResult, RecordEntry, RecordFilter};
-use ledger::view::stream::HistoryRow;
 use leptos::prelude::*;
+use views::chip::{Chips, ItemStatus};
+use views::record::{EntryContent, EntryResult, RecordEntry, RecordFilter};
+use views::stream::HistoryRow;
 
 #[derive(Clone, Copy)]
 pub(super) struct EntryContext {

@@ -8,12 +8,12 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
-use api::records::SourceDescription;
-use api::restrictions::SourceRestriction;
 use ledger::id::StreamKey;
 use ledger::model::event::SourceMode;
 use ledger::model::state::State;
 use leptos::prelude::*;
+use service_types::records::SourceDescription;
+use service_types::restrictions::SourceRestriction;
 
 /// Reloads when this incident changes the mode, or another one changes the source's limits.
 pub(super) fn follow_restriction(

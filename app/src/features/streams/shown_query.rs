@@ -4,12 +4,12 @@ use crate::api::streams::StreamData;
 use crate::ui::dom::find;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
-use api::records::SourceDescription;
-use ledger::view::evidence::EvidenceBody;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 use leptos_router::hooks::use_location;
+use service_types::records::SourceDescription;
+use views::evidence::EvidenceBody;
 
 #[derive(Clone, PartialEq)]
 pub(super) struct ShownQuery {

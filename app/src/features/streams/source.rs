@@ -4,8 +4,8 @@ use crate::format::millis;
 use crate::ui::icon::Icon;
 use crate::ui::item::details::Properties;
 use crate::ui::status::{Tone, status};
-use api::records::{Health, SourceDescription};
 use leptos::prelude::*;
+use service_types::records::{Health, SourceDescription};
 
 pub(super) fn render_health(source: &SourceDescription) -> AnyView {
     match &source.health {

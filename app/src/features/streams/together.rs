@@ -14,11 +14,11 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
-use api::results::ResultLinks;
 use evidence::time::Window;
 use ledger::id::{ActorId, EvidenceId, StreamKey};
-use ledger::view::evidence::{EvidencePage, evidence_card};
 use leptos::prelude::*;
+use service_types::results::ResultLinks;
+use views::evidence::{EvidencePage, evidence_card};
 
 /// One of the results.
 #[derive(Clone, PartialEq)]

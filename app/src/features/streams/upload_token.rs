@@ -5,10 +5,10 @@ use crate::ui::error::FormError;
 use crate::ui::field::{CopyField, SelectField, hidden, options};
 use crate::ui::form::{CommandForm, form_error};
 use crate::ui::submission::Submission;
-use api::records::UploadToken;
 use evidence::display::format_count;
 use ledger::id::{Slug, StreamKey};
 use leptos::prelude::*;
+use service_types::records::UploadToken;
 
 const LIFETIMES: [(&str, &str); 4] =
     [("2", "2 hours"), ("24", "1 day"), ("168", "7 days"), ("720", "30 days")];

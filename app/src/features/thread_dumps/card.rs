@@ -8,8 +8,8 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice, status};
-use api::thread_dumps::{DumpCard, LockSummary};
 use leptos::prelude::*;
+use service_types::thread_dumps::{DumpCard, LockSummary};
 
 /// A larger pool gets one bar per state instead of one per thread.
 const MAX_CELLS: usize = 64;

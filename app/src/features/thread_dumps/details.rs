@@ -9,10 +9,12 @@ use crate::ui::chip::id_chip;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, badge, status};
-use api::thread_dumps::{Activity, DumpDetails, FramePrediction, MarkedStack, PoolRow, name_frame};
 use evidence::reading::Table;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use service_types::thread_dumps::{
+    Activity, DumpDetails, FramePrediction, MarkedStack, PoolRow, name_frame,
+};
 
 /// The holder's frames that are shown on each side of the marked one.
 const HOLDER_CONTEXT: usize = 4;

@@ -3,8 +3,8 @@
 use super::details::render_panel;
 use super::stacks::{describe_activity, render_activity};
 use crate::format::count;
-use api::thread_dumps::{Activity, StackRow, name_frame};
 use leptos::prelude::*;
+use service_types::thread_dumps::{Activity, StackRow, name_frame};
 
 /// A frame in less than this fraction of the threads is too narrow to draw.
 const MIN_SHARE: f64 = 0.004;

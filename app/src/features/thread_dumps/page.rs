@@ -17,10 +17,10 @@ use crate::ui::list::CollectView;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, resource};
 use crate::ui::status::empty_state;
-use api::thread_dumps::DumpComparison;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::thread_dumps::DumpComparison;
 
 type Data = RwSignal<Option<DumpComparison>>;
 

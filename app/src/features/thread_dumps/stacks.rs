@@ -7,9 +7,9 @@ use crate::features::files::sections::{limit_rows, line_url};
 use crate::format::count;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
-use api::thread_dumps::{Activity, StackRow};
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use service_types::thread_dumps::{Activity, StackRow};
 
 pub(super) fn describe_activity(activity: Activity) -> (Tone, Icon, &'static str) {
     match activity {

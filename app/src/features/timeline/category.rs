@@ -5,8 +5,8 @@ use crate::ui::field::options;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
 use ledger::model::event::{EntryType, Milestone};
-use ledger::timeline::Category;
 use leptos::prelude::*;
+use views::timeline_drawing::Category;
 
 pub(super) fn render_category(category: Category) -> AnyView {
     let (tone, symbol) = appearance::of_category(category);

@@ -6,12 +6,12 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::effect;
 use evidence::time::{Micros, Window};
 use ledger::model::event::format_time_range;
-use ledger::timeline::lane_width;
-use ledger::view::timeline::TimelineParams;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, KeyboardEvent, MouseEvent, WheelEvent};
+use views::timeline::TimelineParams;
+use views::timeline_drawing::lane_width;
 
 /// The printable width of A4 paper in pixels.
 const PRINT_WIDTH: f64 = 665.0;

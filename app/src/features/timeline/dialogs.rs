@@ -21,10 +21,10 @@ use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
 use ledger::model::state::{State, TimelineEntry};
 use ledger::rules::{likely_duplicate, milestone_times};
 use ledger::text::one_line;
-use ledger::timeline::Category;
-use ledger::view::chip::Chips;
 use leptos::context::Provider;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::timeline_drawing::Category;
 
 const END_HINT: &str = "Enter “open” if ongoing.";
 const MAX_MERGE_CHOICES: usize = 8;

@@ -8,11 +8,11 @@ use crate::ui::menu::{MenuItem, menu};
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
 use ledger::model::event::format_time_range;
-use ledger::timeline::{Axis, is_from_stream};
-use ledger::view::chip::Chips;
-use ledger::view::timeline::{Gap, TimelinePage, TimelineParams, page_of};
-use ledger::view::timeline_list::listed_items;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::timeline::{Gap, TimelinePage, TimelineParams, page_of};
+use views::timeline_drawing::{Axis, is_from_stream};
+use views::timeline_list::listed_items;
 
 const THRESHOLDS_MINS: [u32; 5] = [5, 15, 30, 60, 240];
 

@@ -9,10 +9,10 @@ use crate::ui::field::{TextField, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
-use api::records::{TimestampedEntries, TimestampedRow};
 use ledger::id::{EvidenceId, Slug, StreamKey};
 use ledger::model::event::TimelineEntryKind;
 use leptos::prelude::*;
+use service_types::records::{TimestampedEntries, TimestampedRow};
 use std::collections::BTreeSet;
 
 /// Line numbers. The selection survives a change of the filter.

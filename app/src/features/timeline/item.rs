@@ -19,12 +19,12 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::{AnyId, TimelineEntryId};
-use ledger::timeline::{Category, Kind};
-use ledger::view::chip::Chips;
-use ledger::view::parts::Attribution;
-use ledger::view::timeline_entry::{TimelineEntryPage, TimelineEntryView};
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use views::chip::Chips;
+use views::parts::Attribution;
+use views::timeline_drawing::{Category, Kind};
+use views::timeline_entry::{TimelineEntryPage, TimelineEntryView};
 
 pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
     let chips = context.chips;

@@ -17,15 +17,15 @@ use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
 use ledger::rules::shows_kafka_views;
-use ledger::timeline::{Axis, is_from_stream};
-use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
-use ledger::view::timeline_list::{PAGE_SIZE, TimelineView, listed_items, timeline_view};
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_query_map};
 use leptos_router::params::ParamsMap;
 use std::sync::Arc;
 use std::time::Duration;
+use views::timeline::{TimelineParams, WIDTH, draw_incident};
+use views::timeline_drawing::{Axis, is_from_stream};
+use views::timeline_list::{PAGE_SIZE, TimelineView, listed_items, timeline_view};
 
 /// Only the chart follows each zoom step. The list and the URL follow after this pause.
 const SETTLE_DELAY: Duration = Duration::from_millis(200);

@@ -19,11 +19,11 @@ use crate::ui::time::format_local;
 use evidence::time::Zone;
 use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::model::event::{EntryType, Milestone, Precision};
-use ledger::timeline::{Axis, Category, Revision};
-use ledger::view::chip::Chips;
-use ledger::view::timeline_list::EntryRow;
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use views::chip::Chips;
+use views::timeline_drawing::{Axis, Category, Revision};
+use views::timeline_list::EntryRow;
 
 const PIN_FORM: &str = "pin";
 const UNPIN_FORM: &str = "unpin";

@@ -6,9 +6,9 @@ use crate::ui::menu::{MenuItem, button_menu, menu};
 use crate::ui::page::PageContext;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
-use ledger::timeline::{Axis, Lanes};
-use ledger::view::timeline::{TimelinePage, TimelineParams};
 use leptos::prelude::*;
+use views::timeline::{TimelinePage, TimelineParams};
+use views::timeline_drawing::{Axis, Lanes};
 
 pub(super) fn stream_menu(page: PageContext, selected: RwSignal<Option<StreamKey>>) -> AnyView {
     let streams = page.streams.get().into_iter().map(|(key, name)| (Some(key), name));

@@ -6,12 +6,12 @@ use crate::ui::reactive::effect;
 use crate::ui::time::LocalZone;
 use evidence::time::Window;
 use ledger::id::Slug;
-use ledger::timeline::lane_width;
-use ledger::view::timeline::{TimelineParams, draw_incident};
-use ledger::view::timeline_list::listed_items;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::HtmlDetailsElement;
+use views::timeline::{TimelineParams, draw_incident};
+use views::timeline_drawing::lane_width;
+use views::timeline_list::listed_items;
 
 /// Drawn only while expanded.
 #[component]

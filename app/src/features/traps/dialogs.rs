@@ -7,10 +7,10 @@ use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, hidden, 
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::traps::TrapSuggestion;
 use evidence::query::SourceKind;
 use ledger::id::RetractionId;
 use leptos::prelude::*;
+use service_types::traps::TrapSuggestion;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: RetractionId = request.parse("item").filter(|_| request.name == "save-trap")?;

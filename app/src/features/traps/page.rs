@@ -12,11 +12,11 @@ use crate::ui::query_string::with_param;
 use crate::ui::reactive::{For, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, empty_state};
-use api::traps::{TrapEntry, TrapList, TrapOrigin};
 use ledger::id::AnyId;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use server_fn::ServerFn;
+use service_types::traps::{TrapEntry, TrapList, TrapOrigin};
 
 const TITLE: &str = "Traps";
 const INITIAL_ROWS: usize = 15;

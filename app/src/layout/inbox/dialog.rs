@@ -8,8 +8,8 @@ use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, badge, empty_state};
-use ledger::view::inbox::list_messages;
 use leptos::prelude::*;
+use views::inbox::list_messages;
 
 /// Older news is left out once it has been read. The activity log has all of it.
 const MAX_ROWS: usize = 30;

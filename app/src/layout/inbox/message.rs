@@ -12,9 +12,9 @@ use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge};
 use ledger::id::AnyId;
-use ledger::view::inbox::{Kind, Message, Vacancy};
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use views::inbox::{Kind, Message, Vacancy};
 
 pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
     let is_actionable = matches!(

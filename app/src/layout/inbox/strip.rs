@@ -7,9 +7,9 @@ use crate::live::Live;
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::For;
 use ledger::id::AnyId;
-use ledger::view::inbox::{Kind, Message};
 use leptos::html;
 use leptos::prelude::*;
+use views::inbox::{Kind, Message};
 
 #[derive(Clone, Default, PartialEq)]
 struct Strip {

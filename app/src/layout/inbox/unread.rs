@@ -7,8 +7,8 @@ use crate::ui::dialog::Overlays;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use evidence::time::Micros;
-use ledger::view::inbox::{Kind, Message};
 use leptos::prelude::*;
+use views::inbox::{Kind, Message};
 
 /// A week outlasts any absence from an ongoing incident. Whoever opens an older one in a new browser
 /// is reading history.

@@ -3,10 +3,10 @@
 use super::axis::Axis;
 use super::shapes::{Plot, wrap_chart};
 use crate::markup::html::{Html, tag};
-use api::alerts::AlertChart;
-use api::changes::{Event, EventKind, MetricShift};
 use evidence::display::{format_tick, format_value};
 use evidence::time::Micros;
+use service_types::alerts::AlertChart;
+use service_types::changes::{Event, EventKind, MetricShift};
 
 /// In pixels: the room for the labels above the plot, and for the times below it.
 const TOP: f64 = 18.0;

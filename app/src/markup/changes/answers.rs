@@ -7,12 +7,12 @@ use super::facts::{draw_icon, draw_qualifiers, draw_series, emphasize, link_row}
 use super::lead_link::LeadLink;
 use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
-use api::changes::{
-    Answer, Group, OrderOfEvents, ScanKind, Sentence, Target, write_configuration_query,
-};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::Slug;
+use service_types::changes::{
+    Answer, Group, OrderOfEvents, ScanKind, Sentence, Target, write_configuration_query,
+};
 
 /// Names a group for the style sheet.
 pub(crate) fn name_group(group: Group) -> &'static str {
@@ -210,8 +210,8 @@ fn draw_fold(summary: String, items: Html) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::changes::{MetricShift, Signal, SignalKind, Windows};
     use evidence::time::Window;
+    use service_types::changes::{MetricShift, Signal, SignalKind, Windows};
 
     #[test]
     fn names_and_sentences_from_telemetry_stay_text() {

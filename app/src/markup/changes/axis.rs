@@ -5,9 +5,9 @@
 //! 500 s a day apart, the baseline takes 0 to 46% of the width, and the incident 54 to 100%.
 
 use crate::format::span;
-use api::changes::Windows;
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
+use service_types::changes::Windows;
 
 /// The trigger often lies between the windows, so a gap up to this long is drawn in full.
 const MAX_UNCUT_GAP_SECS: f64 = 1_800.0;

@@ -5,10 +5,10 @@ use super::axis::Axis;
 use super::facts::{draw_icon, emphasize};
 use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
-use api::changes::{Event, EventKind, quote_name};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::text::escape_markdown;
+use service_types::changes::{Event, EventKind, quote_name};
 
 /// More would push the leads off the first screen.
 const MAX_LINES: usize = 5;

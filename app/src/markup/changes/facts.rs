@@ -4,9 +4,9 @@ use super::axis::Axis;
 use super::shapes::{Plot, wrap_chart};
 use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
-use api::changes::{MetricShift, Sentence, Signal};
 use evidence::time::Window;
 use leptos_router::location::Url;
+use service_types::changes::{MetricShift, Sentence, Signal};
 
 /// In pixels. Two lines need more room than one.
 const SPARK_HEIGHT: f64 = 32.0;

@@ -1,12 +1,16 @@
 //! The address that opens a lead's result, and the query that a click on it runs.
 
+#[cfg(feature = "ssr")]
+use super::facts::link_row;
+#[cfg(feature = "ssr")]
+use crate::markup::html::Html;
 use crate::markup::html::{Tag, tag};
 use crate::ui::query_fields::Fields;
-use api::changes::{Event, ScanKind, Sentence, Service, Target};
 use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "ssr")]
-use {super::facts::link_row, crate::markup::html::Html, api::alerts::FirstLeads};
+use service_types::alerts::FirstLeads;
+use service_types::changes::{Event, ScanKind, Sentence, Service, Target};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LeadLink {

@@ -8,8 +8,8 @@ mod layout;
 use super::facts::{draw_meta, link_row};
 use crate::markup::html::{Html, Tag, tag};
 use crate::ui::icon::Icon;
-use api::changes::{Edge, EventKind, Service, ServiceState};
 use layout::{Band, Incoming, Layout, lay_out};
+use service_types::changes::{Edge, EventKind, Service, ServiceState};
 
 /// Two fit beside a service without making its band taller.
 const MAX_NEIGHBOURS: usize = 2;

@@ -140,7 +140,7 @@ pub(super) fn wrap_chart(height: f64, label: &str, shapes: Html) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::changes::Windows;
+    use service_types::changes::Windows;
 
     #[test]
     fn a_line_breaks_where_samples_are_missing() {

@@ -17,15 +17,16 @@ use crate::markup::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::markup::changes::map::draw_map;
 use crate::markup::fragments::{AlertScreen, CURRENT_SECS};
 use crate::markup::html::{Html, html};
-use api::alerts::{AlertChart, AlertView, FirstLeads, KnownFix, Outage, Present};
-use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
 use ledger::model::state::State;
 use ledger::rules::{find_onset_of, list_impact_periods};
 use ledger::text::one_line;
-use ledger::view::timeline;
+use service_types::alerts::{AlertChart, AlertView, FirstLeads, KnownFix, Outage, Present};
+use service_types::changes::{
+    Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows,
+};
 
 /// In pixels.
 const CHART_HEIGHT: f64 = 184.0;
@@ -195,7 +196,7 @@ impl Scene<'_> {
 
     /// Gives the onset as an estimate, unless a person set it.
     fn draw_onset_origin(&self) -> Option<Html> {
-        let (onset, origin) = (timeline::onset(self.state)?, self.state.qualify_onset()?);
+        let (onset, origin) = (ledger::rules::onset(self.state)?, self.state.qualify_onset()?);
         let now = self.present.as_ref().map_or(self.state.at, |present| present.read_at);
         let time = Present::format_time(onset, now);
         Some(html! { span class="meta push" title=(origin) { "Impact began about " (time) } })
@@ -245,7 +246,7 @@ impl Scene<'_> {
 
     /// From the baseline to the end of the alert's data. Before the first scan, the baseline is empty.
     fn choose_axis(&self) -> Option<Axis> {
-        let onset = timeline::onset(self.state);
+        let onset = ledger::rules::onset(self.state);
         let scanned = self.leads.as_ref().and_then(|leads| leads.windows);
         let Some(chart) = &self.chart else { return Some(Axis { windows: scanned?, onset }) };
         let data = Window { start: chart.points.first()?.0, end: chart.points.last()?.0 };
@@ -326,7 +327,7 @@ impl Scene<'_> {
     /// A slow rule begins to hold long after the onset. Without a recovery in between, that is still
     /// the outage whose onset was scanned.
     fn continues_onset(&self, outage: Outage, scanned: Micros) -> bool {
-        let onset = timeline::onset(self.state).filter(|onset| *onset <= scanned);
+        let onset = ledger::rules::onset(self.state).filter(|onset| *onset <= scanned);
         let present = self.present.as_ref().filter(|present| present.outages.contains(&outage));
         onset.zip(present).is_some_and(|(onset, present)| {
             let pairs = present.outages.iter().zip(present.outages.iter().skip(1));

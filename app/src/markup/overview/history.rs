@@ -8,13 +8,12 @@ use crate::markup::changes::alert_chart::draw_drift_chart;
 use crate::markup::changes::axis::Axis;
 use crate::markup::fragments::AlertScreen;
 use crate::markup::html::{Html, html};
-use api::alerts::AlertChart;
-use api::changes::Windows;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::State;
 use ledger::rules::episodes::{Background, Drift, Lane};
-use ledger::view::timeline;
+use service_types::alerts::AlertChart;
+use service_types::changes::Windows;
 
 /// In pixels. A higher chart would push the leads off the first screen.
 const CHART_HEIGHT: f64 = 96.0;
@@ -81,7 +80,7 @@ fn draw_drift(
 ) -> Option<Html> {
     let ((start, _), (end, _)) = (chart.points.first()?, chart.points.last()?);
     let window = Window { start: drift.began.min(*start), end: chart.fired.max(*end) };
-    let axis = Axis { onset: timeline::onset(state), ..to_axis(strip.unwrap_or(window)) };
+    let axis = Axis { onset: ledger::rules::onset(state), ..to_axis(strip.unwrap_or(window)) };
     let drawing = draw_drift_chart(axis, chart, drift, CHART_HEIGHT);
     Some(html! { div class="chart alert-plot" { (drawing) } })
 }

@@ -7,12 +7,12 @@ use super::present::draw_label;
 use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::alerts::Present;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::episodes::{Doubt, Episode, Lane, Lanes, RuleStatus, Unconfirmed};
+use service_types::alerts::Present;
 use std::cmp::Reverse;
 
 /// More would push the leads off the first screen.

@@ -8,13 +8,13 @@ use crate::markup::leadership::Leadership;
 use crate::markup::wall::parts::find_later_state;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::caller::Session;
-use api::leaders::LeadersLayout;
-use api::services::Services;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::state::State;
 use ledger::rules::shows_kafka_views;
+use service_types::leaders::LeadersLayout;
+use services::Services;
+use services::caller::Session;
 
 /// Shows the newest reading.
 pub(crate) async fn draw_leaders_card(

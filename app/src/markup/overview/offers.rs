@@ -5,13 +5,13 @@ use super::lanes::ShownLanes;
 use crate::markup::changes::change_lines::name_event;
 use crate::markup::fragments::Offer;
 use crate::ui::dialog::dialog_url;
-use api::alerts::{FirstLeads, KnownFix, Present};
-use api::changes::{Event, EventKind, Start, StartKind};
 use evidence::time::Micros;
 use ledger::id::FindingId;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::rules::{explanations, incident_start, list_impact_periods};
+use service_types::alerts::{FirstLeads, KnownFix, Present};
+use service_types::changes::{Event, EventKind, Start, StartKind};
 
 /// The recorded time of an action may be off by this much.
 const SAME_ACTION_SECS: i64 = 120;

@@ -7,10 +7,12 @@ use crate::markup::changes::answers::{
 };
 use crate::markup::changes::axis::Axis;
 use crate::markup::html::{Html, html};
-use api::alerts::FirstLeads;
-use api::changes::{Answer, Group, OrderOfEvents, ScanKind, ServiceState, ServicesView, Target};
 use evidence::display::format_count;
 use ledger::id::Slug;
+use service_types::alerts::FirstLeads;
+use service_types::changes::{
+    Answer, Group, OrderOfEvents, ScanKind, ServiceState, ServicesView, Target,
+};
 
 /// In percent of the alert's chart. Narrower charts would be too small to read.
 const MIN_SCANNED_WIDTH: f64 = 50.0;
@@ -139,8 +141,8 @@ pub(super) fn count_others(view: &ServicesView) -> String {
 #[cfg(test)]
 mod tests {
     use super::{Answer, Axis, FirstLeads, Html, ShownOrder, Slug, align_charts};
-    use api::changes::Windows;
     use evidence::time::{Micros, Window};
+    use service_types::changes::Windows;
 
     /// The baseline ends and the incident begins at 600 s.
     fn axis(start: i64, end: i64) -> Axis {

@@ -9,7 +9,6 @@ use super::two_facts::draw_facts;
 use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::alerts::Present;
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
 use ledger::model::state::{Action, State};
@@ -19,6 +18,7 @@ use ledger::rules::action_status::{
 use ledger::rules::assessment::{Assessment, Judgement};
 use ledger::rules::verdict_sentence::VerdictSentence;
 use ledger::text::one_line;
+use service_types::alerts::Present;
 
 const MAX_TEXT_CHARS: usize = 120;
 

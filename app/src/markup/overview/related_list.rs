@@ -3,10 +3,10 @@
 use crate::markup::fragments::RelatedScreen;
 use crate::markup::html::{Html, html};
 use crate::ui::dialog::dialog_url;
-use api::related::{Link, LinkKind, Nearby, PreviousIncident, Relatives};
 use evidence::display::{format_count, format_duration};
 use evidence::time::Micros;
 use ledger::id::Slug;
+use service_types::related::{Link, LinkKind, Nearby, PreviousIncident, Relatives};
 
 pub(crate) fn draw(relatives: &Relatives) -> RelatedScreen {
     let mut list = draw_nearest(&relatives.nearby, relatives.unlisted);

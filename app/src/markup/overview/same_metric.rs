@@ -3,12 +3,12 @@
 //! A scan samples the alert's metric at other times and over other ranges than the rule does. Where
 //! their figures would compete, the lead refers to the alert's card instead.
 
-use api::alerts::{AlertChart, Present};
-use api::changes::{OrderOfEvents, Signal};
 use evidence::display::format_value;
 use evidence::query::scanner;
 use evidence::telemetry::POD_SUFFIX;
 use ledger::model::state::State;
+use service_types::alerts::{AlertChart, Present};
+use service_types::changes::{OrderOfEvents, Signal};
 
 const REFERENCE: &str = "as in the alert above";
 
@@ -53,7 +53,7 @@ fn is_measured_by(signal: &Signal, query: &str, unit: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::{Signal, is_measured_by};
-    use api::changes::{MetricShift, SignalKind};
+    use service_types::changes::{MetricShift, SignalKind};
 
     #[test]
     fn another_service_metric_or_unit_is_another_quantity() {

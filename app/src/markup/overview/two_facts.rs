@@ -8,10 +8,10 @@ use super::present::draw_label;
 use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::alerts::{Firing, Present};
 use evidence::time::Micros;
 use ledger::model::state::State;
 use ledger::rules::episodes::Doubt;
+use service_types::alerts::{Firing, Present};
 
 /// What the two facts say together. A firing alert needs no such line.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,8 +4,8 @@ use crate::markup::html::{Html, html};
 use crate::markup::report_screen::EDIT_FORM;
 use crate::ui::dialog::dialog_url;
 use ledger::model::authoring::{FigureSlot, ReportEdit, SectionKey};
-use ledger::post_mortem::draft::{DraftControls, OtherRow};
 use ledger::text::figure::Figure;
+use report::draft::{DraftControls, OtherRow};
 use serde_json::json;
 
 pub(super) fn draw_button(text: &str, class: &str, edits: &[ReportEdit]) -> Html {

@@ -8,8 +8,8 @@ use crate::ui::dialog::dialog_url;
 use crate::ui::icon::Icon;
 use ledger::model::authoring::{ReportEdit, SectionKey};
 use ledger::model::event::Profile;
-use ledger::post_mortem::draft::{DraftSection, SectionKind};
 use ledger::rules::root_causes;
+use report::draft::{DraftSection, SectionKind};
 
 pub(super) fn draw_tools(sheet: Sheet<'_>, section: &DraftSection) -> Html {
     if section.kind == SectionKind::Suggested || section.is_removed {

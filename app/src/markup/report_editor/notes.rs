@@ -14,8 +14,8 @@ use ledger::model::authoring::{ReportEdit, SectionKey};
 use ledger::model::event::{IncidentState, Part};
 use ledger::model::publication::section_text;
 use ledger::model::state::State;
-use ledger::post_mortem::draft::{DraftSection, DraftSuggestion, FlaggedSentence, ReportDraft};
 use ledger::rules::{explanations, root_causes};
+use report::draft::{DraftSection, DraftSuggestion, FlaggedSentence, ReportDraft};
 
 pub(super) fn draw_notes(sheet: Sheet<'_>, section: &DraftSection) -> Html {
     html! {

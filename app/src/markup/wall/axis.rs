@@ -8,7 +8,6 @@ use crate::ui::icon::Icon;
 use evidence::display::list_ticks;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
-use ledger::view::timeline;
 use std::cmp::Reverse;
 
 /// An average letter of a label, on the narrowest wall.
@@ -121,7 +120,7 @@ fn list_markers(state: &State) -> Vec<Marker> {
         }
         Some(Marker { at, label, is_action: true })
     });
-    let impact = timeline::onset(state).map(|at| Marker {
+    let impact = ledger::rules::onset(state).map(|at| Marker {
         at,
         label: "Impact".to_owned(),
         is_action: false,

@@ -15,14 +15,14 @@ use crate::markup::html::{Html, html};
 use crate::markup::leadership::Leadership;
 use crate::markup::overview::lanes::ShownLanes;
 use crate::markup::overview::two_facts::describe_doubt;
-use api::alerts::Present;
-use api::charts::ChartCard;
-use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, LeadersLayout};
-use api::services::Services;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::incident_start;
+use service_types::alerts::Present;
+use service_types::charts::ChartCard;
+use service_types::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, LeadersLayout};
+use services::Services;
 use std::ops::Range;
 
 /// The axis shows what was normal before the incident, for one part in this many of its length.

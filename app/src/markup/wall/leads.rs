@@ -4,9 +4,9 @@ use super::parts::{List, Priority, describe_age, draw_row, draw_warning, format_
 use crate::markup::changes::facts::{draw_meta, draw_sentence};
 use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
-use api::alerts::FirstLeads;
-use api::changes::{Answer, Group, OrderOfEvents, Sentence, ServiceState};
 use evidence::time::Micros;
+use service_types::alerts::FirstLeads;
+use service_types::changes::{Answer, Group, OrderOfEvents, Sentence, ServiceState};
 
 pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
     let mut list = List { title: "Leads", class: "wall-leads", ..List::default() };

@@ -6,10 +6,10 @@ use super::parts::{describe_age, draw_counter, draw_warning, shorten};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
-use api::alerts::{AlertChart, Present};
 use evidence::display::format_value;
 use evidence::display::geometry::find_usual_step;
 use evidence::time::{Micros, Window};
+use service_types::alerts::{AlertChart, Present};
 
 /// Two lines beside a lane.
 const MAX_NAME_CHARS: usize = 44;

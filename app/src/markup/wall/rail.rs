@@ -15,16 +15,16 @@ use evidence::time::Micros;
 use ledger::id::AnyId;
 use ledger::model::event::EntryType;
 use ledger::model::state::State;
-use ledger::timeline::{Axis, Category, Lanes};
-use ledger::view::cautions::Cautions;
-use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
-use ledger::view::hypothesis_standing::{Standing, remark_on_standing};
-use ledger::view::item_title::name_items;
-use ledger::view::note::{Author, NoteEntry, list_latest_entries};
-use ledger::view::reversal::{Reversal, list_reversals};
-use ledger::view::timeline::TimelineParams;
-use ledger::view::timeline_list::{listed_items, timeline_view};
 use std::cmp::Reverse;
+use views::cautions::Cautions;
+use views::hypothesis_board::{HypothesisStatus, HypothesisSummary, hypothesis_summaries};
+use views::hypothesis_standing::{Standing, remark_on_standing};
+use views::item_title::name_items;
+use views::note::{Author, NoteEntry, list_latest_entries};
+use views::reversal::{Reversal, list_reversals};
+use views::timeline::TimelineParams;
+use views::timeline_drawing::{Axis, Category, Lanes};
+use views::timeline_list::{listed_items, timeline_view};
 
 /// No wall has room for more rows of one list.
 const MAX_ROWS: usize = 12;

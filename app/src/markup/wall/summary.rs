@@ -15,8 +15,8 @@ use evidence::time::Micros;
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::judge_action;
 use ledger::text::drop_citations;
-use ledger::view::cautions::Cautions;
-use ledger::view::wall::{Statement, Wall};
+use views::cautions::Cautions;
+use views::wall::{Statement, Wall};
 
 /// Two lines in the largest type. A longer status is set like the note.
 const MAX_HEADLINE_CHARS: usize = 90;

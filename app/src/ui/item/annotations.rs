@@ -7,9 +7,9 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::status::{Tone, status};
 use ledger::id::AnyId;
-use ledger::view::parts::{CorroborationView, StreamLink};
 use leptos::prelude::*;
 use server_fn::ServerFn;
+use views::parts::{CorroborationView, StreamLink};
 
 /// The streams that support a claim, and those that contradict it.
 pub fn render_corroboration(corroboration: CorroborationView) -> impl IntoView {

@@ -7,10 +7,10 @@ use crate::ui::outcome::render_short_outcome;
 use crate::ui::time::{TimeFormat, Timestamp};
 use evidence::time::Micros;
 use ledger::id::{AnyId, Slug};
-use ledger::view::chip::Chips;
-use ledger::view::parts::{EvidenceLine, StreamLink};
 use leptos::prelude::*;
 use std::fmt::Display;
+use views::chip::Chips;
+use views::parts::{EvidenceLine, StreamLink};
 
 /// Builds a list of names and values.
 #[derive(Default)]

@@ -10,9 +10,9 @@ use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
-use ledger::view::chip::Chips;
-use ledger::view::parts::{RetractionSummary, RetractionWarning};
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::parts::{RetractionSummary, RetractionWarning};
 
 /// The retraction, to be shown beside its claim.
 pub fn render_retraction(retraction: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {

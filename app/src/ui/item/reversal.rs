@@ -5,9 +5,9 @@ use crate::ui::chip::{Chip, chip_list};
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::status;
-use ledger::view::chip::Chips;
-use ledger::view::reversal::Reversal;
 use leptos::prelude::*;
+use views::chip::Chips;
+use views::reversal::Reversal;
 
 pub(crate) fn render_reversal_status(reversal: &Reversal) -> AnyView {
     let (tone, symbol) = appearance::of_hypothesis(reversal.status);

@@ -1,4 +1,4 @@
-// Asks the server to check texts. The types mirror crates/api/src/numbers.rs.
+// Asks the server to check texts. The types mirror crates/service-types/src/numbers.rs.
 
 /**
  * @typedef {object} Origin

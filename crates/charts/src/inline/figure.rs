@@ -37,9 +37,9 @@ use evidence::query::promql::split_by_metric;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use graph::draw_graphs;
+use ledger::claim::{Presentation, ProofView};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
-use ledger::proof::{Presentation, Proof, ProofContent, ProofView};
 use ledger::rules::episodes::Episode;
 use ledger::rules::{
     ImpactPeriod, KeyTimes, are_fixes_drafted, find_impact_span, find_key_times, incident_start,
@@ -47,6 +47,7 @@ use ledger::rules::{
 };
 use ledger::text::figure::{LabelledTime, MarkName};
 use metrics::MetricLines;
+use views::proof::{Proof, ProofContent};
 
 #[derive(Clone, Debug, Default)]
 pub struct FigureOptions {

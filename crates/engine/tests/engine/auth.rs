@@ -1,7 +1,7 @@
 //! Accounts, sessions, join links and upload tokens.
 
 use crate::support::{START, empty_ledger};
-use engine::access::auth::{Auth, AuthError, NewPerson, SignIn};
+use core_services::auth::{Auth, AuthError, NewPerson, SignIn};
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};

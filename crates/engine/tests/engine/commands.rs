@@ -1,11 +1,11 @@
 //! Command rules, and behaviour under store failures, restarts and slow reads.
 
-use api::caller::{Caller, Limits, Session};
-use api::error::ApiError;
-use api::records::{LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm};
-use engine::access::auth::{Auth, NewPerson};
-use engine::requests::ids;
-use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, raw_of};
+use core_services::auth::{Auth, NewPerson};
+use core_services::files::upload::{NewUpload, UploadError};
+use core_services::parsing::stored::raw_of;
+use core_services::reading::subscription::SubscriptionEnd;
+use core_services::requests::ids;
+use engine::{Engine, Parts};
 use futures::{FutureExt, StreamExt};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
@@ -16,6 +16,12 @@ use ledger::model::command::{
 };
 use ledger::model::event::{Material, QueryEnd, TimelineEntryKind};
 use ledger::model::state::{EvidenceKind, Progress, State};
+use service_types::error::ApiError;
+use service_types::records::{
+    LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm,
+};
+use services::caller::{Caller, Limits, Session};
+use services::{FileService, QueryService, RedactionService, ReportService};
 use sources::clock::Clock;
 use sources::config::{AutomationConfig, Config, SignInConfig};
 use sources::{CompletionRequest, Sources};
@@ -87,10 +93,6 @@ impl Fixture {
         let ada =
             Session { me: Some(Me { actor, name }), only: None, zone: None, limits: Limits::None };
         Self { engine, ada, slug, ledger, data, _folder: folder }
-    }
-
-    fn actor(&self) -> &Actor {
-        &self.ada.me.as_ref().unwrap().actor
     }
 
     async fn add_member(&self, name: &str, nature: ActorKind) -> ActorId {
@@ -317,6 +319,7 @@ async fn execute_refuses_to_watch_a_stressed_source() {
     let watch =
         Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, every_secs: 60 }));
     let error = stressed
+        .writer
         .execute(&fixture.ada.caller().unwrap(), &fixture.ledger, &ids::command(), &watch)
         .await
         .unwrap_err();
@@ -540,12 +543,12 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
     assert!(import_into(&importer).await.is_err());
 
     let server = start_engine(&data).await;
-    assert!(!server.can_read(ada, ledger).await.unwrap());
-    assert_eq!(server.sweep_blobs().await.unwrap(), 0);
+    assert!(!server.access.can_read(ada, ledger).await.unwrap());
+    assert_eq!(server.incidents.sweep_blobs().await.unwrap(), 0);
 
     database.execute("drop trigger fail").await.unwrap();
     assert_eq!(import_into(&importer).await.unwrap(), exported.head.seq);
-    assert!(server.can_read(ada, ledger).await.unwrap());
+    assert!(server.access.can_read(ada, ledger).await.unwrap());
     assert_eq!(export(&server).await, exported);
 }
 
@@ -564,8 +567,10 @@ async fn a_sweep_keeps_the_content_of_a_published_version() {
         .unwrap();
 
     let restarted = start_engine(&fixture.data).await;
-    assert!(restarted.state(&fixture.ledger).await.unwrap().find_stored_version(1).is_some());
-    assert_eq!(restarted.sweep_blobs().await.unwrap(), 0);
+    assert!(
+        restarted.incidents.state(&fixture.ledger).await.unwrap().find_stored_version(1).is_some()
+    );
+    assert_eq!(restarted.incidents.sweep_blobs().await.unwrap(), 0);
 }
 
 #[tokio::test]

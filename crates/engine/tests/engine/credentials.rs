@@ -1,20 +1,22 @@
 //! An agent credential follows its owner's access. The ledger's tests have the rules of its seat.
 
 use crate::support::START;
-use api::caller::Session;
-use api::credentials::{IssuedCredential, NewCredential};
-use api::error::ApiError;
-use api::records::{AccountChange, AgentRole, NewToken, RunForm, RunStarted, TokenScope};
-use engine::access::auth::{Auth, NewPerson, ProviderUser};
-use engine::requests::ids;
-use engine::{
-    Bearer, CredentialHolder, Engine, Parts, Seat, command_line_session, is_budget_exhausted,
-};
+use core_services::access::command_line_session;
+use core_services::access::limits::is_budget_exhausted;
+use core_services::auth::{Auth, NewPerson, ProviderUser};
+use core_services::members::seats::{Bearer, CredentialHolder, Seat};
+use core_services::requests::ids;
+use engine::{Engine, Parts};
 use ledger::access::agents::SeatRole;
 use ledger::id::{ActorId, Slug};
 use ledger::model::command::{Command, IncidentCommand, NewIncident, NewStream, TeamCommand};
 use ledger::model::event::Role;
 use ledger::model::state::State;
+use service_types::credentials::{IssuedCredential, NewCredential};
+use service_types::error::ApiError;
+use service_types::records::{AccountChange, AgentRole, NewToken, RunForm, RunStarted, TokenScope};
+use services::caller::Session;
+use services::{AccountService, IncidentService, MemberService, QueryService, WriteService};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::{Config, SignInConfig};
@@ -79,7 +81,7 @@ async fn query(engine: &Engine, seat: &Seat, stream: &str) -> Result<RunStarted,
         expects: None,
     };
     let slug = seat.session.only.as_ref().unwrap();
-    engine.queries.run_query(&fixture.engine, &seat.session, slug, ids::command(), form).await
+    engine.queries.run_query(&seat.session, slug, ids::command(), form).await
 }
 
 /// Whether it finds the incident titled "Payroll outage" by its slug, in the list and by search.

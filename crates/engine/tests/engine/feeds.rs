@@ -2,12 +2,9 @@
 
 use super::fixture::{START, parse};
 use super::stub::{Stub, answer, json};
-use api::caller::Caller;
-use api::error::ApiError;
-use api::records::{RunForm, TimelineImportForm};
 use axum::http::StatusCode;
-use engine::access::auth::Auth;
-use engine::requests::ids;
+use core_services::auth::Auth;
+use core_services::requests::ids;
 use engine::{Engine, Parts};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{AnyId, EvidenceId, LedgerId, TimelineEntryId};
@@ -16,6 +13,9 @@ use ledger::model::command::{
     Command, EvidenceCommand, IncidentCommand, NewIncident, NewStream, RetractionCommand,
 };
 use ledger::model::event::{Material, TimelineEntryKind};
+use service_types::error::ApiError;
+use service_types::records::{RunForm, TimelineImportForm};
+use services::caller::Caller;
 use sources::Sources;
 use sources::clock::Clock;
 use std::collections::BTreeMap;

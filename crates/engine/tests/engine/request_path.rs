@@ -1,9 +1,9 @@
 //! The queue map's verdict on the lab's faults when scrapes fail at random.
 
-use evidence::kafka::{Conclusion, RequestMetrics, Stage, queue_map};
 use evidence::reading::{Point, Series};
 use evidence::time::{Micros, Window};
 use evidence::values::number::Number;
+use kafka::{Conclusion, RequestMetrics, Stage, queue_map};
 use lab::data::noise::noise;
 use lab::data::time::sep;
 use std::collections::BTreeMap;

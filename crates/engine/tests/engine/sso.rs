@@ -1,18 +1,20 @@
 //! The time limits and invite links of single sign-on, and the size and paging of the audit log.
 
 use crate::support::START;
-use api::audit::{AuditFilter, AuditPage};
-use api::caller::Session;
-use api::records::{NewToken, TokenScope};
-use api::sign_in::SsoFailure;
-use engine::access::auth::{Auth, NewPerson, ProviderUser};
-use engine::audit::{AuditAction, Entry};
-use engine::requests::ids;
-use engine::{Engine, Parts, command_line_session};
+use core_services::access::command_line_session;
+use core_services::audit::{AuditAction, Entry};
+use core_services::auth::{Auth, NewPerson, ProviderUser};
+use core_services::requests::ids;
+use engine::{Engine, Parts};
 use futures::future::join_all;
 use ledger::id::{ActorId, Slug};
 use ledger::model::command::{Command, IncidentCommand, NewIncident, TeamCommand};
 use ledger::model::event::Role;
+use service_types::audit::{AuditFilter, AuditPage};
+use service_types::records::{NewToken, TokenScope};
+use service_types::sign_in::SsoFailure;
+use services::caller::Session;
+use services::{AccountService, MemberService, WriteService};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::SignInConfig;
@@ -169,9 +171,9 @@ async fn linking_needs_a_recent_session_and_an_unused_identity() {
 async fn turning_passwords_off_ends_their_sessions_and_the_setup_link() {
     let folder = tempdir().unwrap();
     let strict = start_engine(&folder, false).await;
-    assert_eq!(strict.create_setup_link().await.unwrap(), None);
+    assert_eq!(strict.accounts.create_setup_link().await.unwrap(), None);
     let (_, cookie) = add_local_account(&start_engine(&folder, true).await).await;
-    assert!(strict.authenticate(Some(&cookie)).await.unwrap().me.is_none());
+    assert!(strict.access.authenticate(Some(&cookie)).await.unwrap().me.is_none());
 }
 
 #[tokio::test]

@@ -1,14 +1,11 @@
 //! The scope, budget and lifetime of API tokens.
 
 use crate::support::START;
-use api::caller::{Limits, Session};
-use api::error::ApiError;
-use api::records::{
-    AccountChange, AgentRole, IssuedToken, NewToken, RunForm, RunStarted, TokenScope,
-};
-use engine::access::auth::{Auth, NewPerson};
-use engine::requests::ids;
-use engine::{Engine, Parts, TokenHolder, is_budget_exhausted};
+use core_services::access::limits::is_budget_exhausted;
+use core_services::auth::{Auth, NewPerson};
+use core_services::members::tokens::TokenHolder;
+use core_services::requests::ids;
+use engine::{Engine, Parts};
 use futures::future::join_all;
 use ledger::id::{ActorId, CommandId, Slug};
 use ledger::model::command::{
@@ -18,6 +15,14 @@ use ledger::model::command::{
 use ledger::model::event::Role;
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
+use service_types::error::ApiError;
+use service_types::records::{
+    AccountChange, AgentRole, IssuedToken, NewToken, RunForm, RunStarted, TokenScope,
+};
+use services::caller::{Limits, Session};
+use services::{
+    AccountService, FileService, IncidentService, MemberService, QueryService, WriteService,
+};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::Config;
@@ -234,7 +239,10 @@ async fn concurrent_queries_spend_exactly_the_budget_and_a_restart_does_not_refi
         assert_eq!((refused.count(), fixture.state().await.evidence.len()), (5, 3));
 
         let restarted = start_engine(&fixture.folder, &fixture.source).await;
-        assert_eq!(restarted.authenticate_token(&secret).await.unwrap().token.queries_left(), 0);
+        assert_eq!(
+            restarted.members.authenticate_token(&secret).await.unwrap().token.queries_left(),
+            0
+        );
     }
 }
 

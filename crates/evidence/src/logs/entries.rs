@@ -38,7 +38,7 @@ use timestamp::TimestampParser;
 const MAX_TEXT_CHARS: usize = 1_000;
 
 /// The label in which generated queries describe the change that a series represents.
-pub(crate) const CHANGE_LABEL: &str = "change";
+pub const CHANGE_LABEL: &str = "change";
 
 /// Why no entries could be extracted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

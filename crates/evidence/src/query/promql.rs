@@ -1,13 +1,13 @@
 //! Checks and inspects PromQL, and builds the HTTP request for it.
 
-pub(crate) mod context;
+pub mod context;
 mod counters;
 mod literals;
 mod lookback;
 mod metrics;
-mod narrow;
+pub mod narrow;
 mod numbers;
-mod parse;
+pub mod parse;
 mod threshold;
 
 pub use counters::mark_counters;
@@ -156,7 +156,7 @@ pub fn keeps_counts(text: &str) -> bool {
 }
 
 /// Returns the output label of the outermost `count_values`.
-pub(crate) fn counted_label(text: &str) -> Option<String> {
+pub fn counted_label(text: &str) -> Option<String> {
     fn label(expr: &Expr) -> Option<String> {
         match expr {
             Expr::Paren(paren) => label(&paren.expr),

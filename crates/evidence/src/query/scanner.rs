@@ -3,8 +3,8 @@
 //! A scanner accepts any text and takes linear time. Its tokens are not empty and cover the text.
 
 #[cfg(feature = "readers")]
-mod esql;
-mod promql;
+pub mod esql;
+pub mod promql;
 mod search;
 
 #[cfg(feature = "readers")]

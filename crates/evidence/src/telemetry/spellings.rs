@@ -179,7 +179,7 @@ pub fn list_spellings(name: &str) -> Vec<Spelling> {
 }
 
 /// How the names of a bean's metric can end, in order of preference. Exporters may change the case.
-pub(crate) fn spell_bean(bean_type: &str, name: &str) -> Vec<Spelling> {
+pub fn spell_bean(bean_type: &str, name: &str) -> Vec<Spelling> {
     let stem = name.strip_suffix("PerSec");
     let spell = |scheme: &&str| {
         let named = scheme.replace("{name}", name).replace("{stem}", stem.unwrap_or(name));

@@ -33,7 +33,7 @@ pub fn percentile(values: &mut [f64], percent: f64) -> Option<f64> {
 }
 
 /// The [`median`] if each value were repeated as often as its weight says. Sorts `values`.
-pub(crate) fn weighted_median(values: &mut [(f64, i64)]) -> Option<f64> {
+pub fn weighted_median(values: &mut [(f64, i64)]) -> Option<f64> {
     values.sort_by(|one, other| one.0.total_cmp(&other.0));
     let total: i128 = values.iter().map(|(_, weight)| i128::from(*weight)).sum();
     let find_after = |doubled_weight: i128| {

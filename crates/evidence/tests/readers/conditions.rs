@@ -1,9 +1,9 @@
 //! Judging brokers by hand-written queries, which carry neither a baseline nor an uptime.
 
-use evidence::kafka::{Broker, Condition, Conditions, KnownBrokers, Signal};
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 use evidence::values::number::Number;
+use kafka::{Broker, Condition, Conditions, KnownBrokers, Signal};
 
 /// The conditions of a broker that is sampled every 15 s beside a healthy peer. A dash is a failed scrape.
 fn assess(signal: &Signal, values: &str) -> Vec<Condition> {

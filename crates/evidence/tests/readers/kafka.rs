@@ -2,11 +2,11 @@
 //! reports.
 
 use crate::support::load;
-use evidence::kafka::{
+use evidence::reading::Cell;
+use kafka::{
     Distribution, Leadership, LoggedRequest, Partition, describe_requests, leadership,
     logged_requests, partitions, rpk_leadership, stages_table,
 };
-use evidence::reading::Cell;
 
 fn read(name: &str) -> Leadership {
     leadership(&partitions(

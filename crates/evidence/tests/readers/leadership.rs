@@ -1,15 +1,15 @@
 //! Leadership metrics and their ranking against a signal. Expected values come from the incident
 //! report.
 
-use evidence::kafka::{
-    Distribution, Judgement, KnownBrokers, Leadership, LeadershipMetric, LeadershipSeries, Move,
-    Origin, QueryFilter, Signal, Unavailability, describe_scrapes, moved, origin_of, partitions,
-    query_for, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
-};
 use evidence::query::{Query, QuerySpec, promql};
 use evidence::reading::{Cell, Data, Headline, Outcome, Point, Reading, Series};
 use evidence::time::{Micros, Window};
 use evidence::values::number::Number;
+use kafka::{
+    Distribution, Judgement, KnownBrokers, Leadership, LeadershipMetric, LeadershipSeries, Move,
+    Origin, QueryFilter, Signal, Unavailability, describe_scrapes, moved, origin_of, partitions,
+    query_for, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
+};
 
 const AT: Micros = Micros(1_789_047_000_000_000);
 /// Partitions led among the 4,742, brokers A to H.

@@ -1,7 +1,7 @@
 //! Leadership from tool output. Expected values for the recording are those of its INDEX.md.
 
 use crate::support::load;
-use evidence::kafka::{Distribution, KnownBrokers, Listing, Remedy, Shortfall, Totals};
+use kafka::{Distribution, KnownBrokers, Listing, Remedy, Shortfall, Totals};
 
 fn read_recorded(name: &str) -> String {
     String::from_utf8(load(&format!("kafka-recording/cli/topics-describe-{name}.txt")))

@@ -1,13 +1,13 @@
 //! Metrics for offline partitions, under-replicated partitions and leadership moves.
 
-use evidence::kafka::{
-    LeadershipMetric, Missing, QueryFilter, is_moves_query, largest, origin_of, query_for,
-};
 use evidence::logs::entries::of_series;
 use evidence::query::promql;
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 use evidence::values::number::Number;
+use kafka::{
+    LeadershipMetric, Missing, QueryFilter, is_moves_query, largest, origin_of, query_for,
+};
 
 const AT: Micros = Micros(1_789_047_000_000_000);
 

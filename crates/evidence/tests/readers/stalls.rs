@@ -1,9 +1,9 @@
 //! Stall detection. Times and states come from the incident report.
 
-use evidence::kafka::{Signal, Stall, describe_stalls, stalls};
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 use evidence::values::number::Number;
+use kafka::{Signal, Stall, describe_stalls, stalls};
 
 /// 10 Sep 2026 13:00:00 UTC.
 const START: Micros = Micros(1_789_045_200_000_000);

@@ -1,9 +1,9 @@
 //! What the Thread dumps page needs from a reader.
 
-use api::thread_dumps::{DumpCard, DumpDetails};
 use evidence::reading::Table;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use service_types::thread_dumps::{DumpCard, DumpDetails};
 use std::any::Any;
 
 /// The most stacks and pools in [`DumpDetails`].
@@ -44,7 +44,7 @@ pub trait Dump {
     fn as_any(&self) -> &dyn Any;
 }
 
-/// See [`api::thread_dumps::DumpComparison`].
+/// See [`service_types::thread_dumps::DumpComparison`].
 #[derive(Debug)]
 pub struct Changes {
     pub pools: Table,

@@ -2,11 +2,11 @@
 
 use crate::input::text::before;
 use crate::logs::record;
-use api::explore::{LogLine, Severity};
 use evidence::display::shorten;
 use evidence::logs::stack_trace::{RootCause, describe_briefly, find_root_cause};
 use evidence::telemetry::{FieldRole, Roles};
-use ledger::proof::RootException;
+use service_types::explore::{LogLine, Severity};
+use views::proof::RootException;
 
 /// The field of a quoted line that describes its root cause.
 pub const EXCEPTION_FIELD: &str = "exception";

@@ -22,10 +22,10 @@ mod members;
 pub use document::Document;
 
 use crate::logs::significance::{SIGNIFICANT, compare_shares};
-use api::explore::{self, Filter};
 use candidates::Candidate;
 use members::{Population, Sides};
 use serde::Serialize;
+use service_types::explore::{self, Filter};
 
 /// Keeps the list short enough to read.
 const MAX_DIFFERENCES: usize = 20;

@@ -44,13 +44,13 @@ pub use stack_traces::{identify_fragments, is_trace_fragment, join_traces};
 use crate::input::text::{before, truncate};
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use api::explore::{Condition, Filter, LineRef, LogLine, Severity};
 use evidence::logs::entries::{compose_message, find_message, is_json_object};
 use evidence::reading::Line;
 use evidence::telemetry::{FieldRole, Roles, name_level, workload_of_pod};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde_json::Value;
+use service_types::explore::{Condition, Filter, LineRef, LogLine, Severity};
 use stack_traces::MAX_JOINED_BYTES;
 use text::Text;
 

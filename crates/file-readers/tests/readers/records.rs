@@ -5,15 +5,15 @@ mod headlines;
 mod splitting;
 
 use crate::{NOW, assert_warns, list_layouts, load_text, pick, read};
-use analysis_base::log_explorer::{FileExplorer, FileRequest};
-use api::explore::{Baseline, Content, LogLine, LogSearch, Severity, Task};
 use evidence::time::{Micros, Window};
 use file_readers::Options;
 use file_readers::files::readers::analyze_with_patterns;
 use file_readers::files::viewer::{Filter, find_span, read_page};
 use file_readers::logs::patterns::Miner;
 use ledger::id::EvidenceId;
+use log_explorer::{FileExplorer, FileRequest};
 use serde_json::{Value, json};
+use service_types::explore::{Baseline, Content, LogLine, LogSearch, Severity, Task};
 
 fn options() -> Options {
     Options { recorded_at: NOW, ..Options::default() }

@@ -2,10 +2,10 @@
 //! `tests/samples/go/main.go`.
 
 use crate::{assert_warns, load_text, pick, read};
-use api::thread_dumps::DumpDetails;
 use file_readers::files::readers::list_dumps;
 use file_readers::{Options, analyze};
 use serde_json::json;
+use service_types::thread_dumps::DumpDetails;
 
 #[test]
 fn goroutines_are_grouped_by_stack_with_their_wait() {

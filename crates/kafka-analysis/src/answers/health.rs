@@ -7,11 +7,11 @@
 //! is a second. The under-replicated partitions are named on the first, and the skew is left out.
 
 use super::{Fault, Line, Look, join_names};
-use analysis_base::framework::membership::NAMING_LABELS;
-use api::changes::{Answer, Sentence};
+use analysis::framework::membership::NAMING_LABELS;
 use evidence::telemetry::LabelRole;
 use ledger::model::state::State;
 use scan::changes::{Concern, Departure, HealthLead};
+use service_types::changes::{Answer, Sentence};
 
 /// With the partitions that fail and the scan's own leads, more would push the changes off the screen.
 const MAX_FAULT_LINES: usize = 2;

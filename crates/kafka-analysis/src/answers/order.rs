@@ -6,16 +6,16 @@
 
 use super::health::{is_impact, is_primary};
 use super::{Fault, Line};
-use api::changes::{
-    Answer, EventKind, MetricShift, OrderOfEvents, PatternLead, Sentence, ServiceState,
-    ServicesView, Signal, SignalKind,
-};
-use api::explore::{Change, Severity};
 use evidence::query::promql;
 use evidence::telemetry::normalize_service;
 use evidence::time::{Micros, Window};
 use file_readers::input::text::contains_any;
 use scan::changes::{Concern, describe_pattern, find_service, to_key};
+use service_types::changes::{
+    Answer, EventKind, MetricShift, OrderOfEvents, PatternLead, Sentence, ServiceState,
+    ServicesView, Signal, SignalKind,
+};
+use service_types::explore::{Change, Severity};
 
 /// A log and a metric show one event within this time of each other.
 const SAME_TIME_SECS: i64 = 60;

@@ -4,7 +4,7 @@
 //! or the rebalances that follow the loss of a broker. The other analyses tell those apart.
 
 use super::{Fault, Line, cite};
-use analysis_base::framework::registry::PlaybookMatch;
+use analysis::framework::registry::PlaybookMatch;
 use scan::changes::Concern;
 
 /// The page of the checks has the rest.

@@ -3,16 +3,16 @@
 use super::{Fault, Line, Look, cite, join_names};
 use crate::clusters::check_one_cluster;
 use crate::list_metric_names;
-use analysis_base::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
-use analysis_base::framework::registry::{Lookup, Source, refuse};
-use analysis_base::framework::selection::{series_of, step_of};
-use api::error::ApiError;
-use api::records::RunStarted;
+use analysis::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use analysis::framework::registry::{Lookup, Source, refuse};
+use analysis::framework::selection::{series_of, step_of};
 use evidence::display::format_count;
-use evidence::kafka::select_under_min_isr;
 use evidence::query::promql::metric_names;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
+use kafka::select_under_min_isr;
+use service_types::error::ApiError;
+use service_types::records::RunStarted;
 
 pub const NAME: &str = "refused_writes";
 

@@ -4,7 +4,7 @@
 use super::flow::{Flow, find_lag_limit, find_median};
 use super::{NAME, exporter, read_flows};
 use crate::answers::{Fault, Line, Look, cite};
-use analysis_base::framework::selection::series_of;
+use analysis::framework::selection::series_of;
 use evidence::display::format_value;
 use evidence::reading::Series;
 use evidence::time::Micros;

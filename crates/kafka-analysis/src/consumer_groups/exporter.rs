@@ -1,8 +1,8 @@
 //! Reads consumer groups from the series of kafka_exporter, KMinion, OpenTelemetry or Amazon MSK.
 
 use super::Reading;
-use analysis_base::framework::registry::BlobContent;
-use analysis_base::framework::selection::{keep_within, query_of, series_of};
+use analysis::framework::registry::BlobContent;
+use analysis::framework::selection::{keep_within, query_of, series_of};
 use evidence::query::{QuerySpec, promql};
 use evidence::reading::{Data, Series};
 use evidence::telemetry::spellings::GroupExporter;

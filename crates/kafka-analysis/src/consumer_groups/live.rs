@@ -7,8 +7,7 @@ use super::present::{
     partition_table,
 };
 use super::queries::{Queries, write_queries};
-use analysis_base::framework::selection::step_of;
-use api::kafka_readings::{DrawnChart, PageReading};
+use analysis::framework::selection::step_of;
 use charts::inline::BarChart;
 use charts::{Chart, ChartParams};
 use evidence::display::format_value;
@@ -16,6 +15,7 @@ use evidence::query::Query;
 use evidence::query::promql::has_matcher_on;
 use evidence::reading::{Data, Series};
 use evidence::time::{Micros, Window};
+use service_types::kafka_readings::{DrawnChart, PageReading};
 use std::cmp::Reverse;
 
 /// The page's three queries, sent as two.

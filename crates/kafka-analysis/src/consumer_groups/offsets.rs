@@ -3,7 +3,7 @@
 //! The partitions are chosen at the end of the window, so each has samples from before it lagged. A
 //! partition's end offset is its committed offset plus its lag, which come from the same scrape.
 
-use analysis_base::framework::selection::{query_of, step_of};
+use analysis::framework::selection::{query_of, step_of};
 use evidence::reading::Series;
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};

@@ -1,8 +1,6 @@
 //! The summary, charts and tables of the Consumer groups page.
 
 use super::{GROUPS_VIEW, Reading};
-use api::charts::{ChartCard, ChartLinks};
-use api::consumer_groups::{GroupsSnapshot, GroupsTable};
 use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
@@ -10,6 +8,8 @@ use evidence::values::number::Number;
 use file_readers::files::readers::groups::Group;
 use ledger::id::StreamKey;
 use ledger::model::event::Pin;
+use service_types::charts::{ChartCard, ChartLinks};
+use service_types::consumer_groups::{GroupsSnapshot, GroupsTable};
 use std::cmp::Reverse;
 
 pub(super) const MAX_BARS: usize = 10;

@@ -2,14 +2,15 @@
 
 use super::present::{member_table, partition_table};
 use super::{NAME, Reading, exporter, read_groups};
-use analysis_base::framework::proofs::{
+use analysis::framework::proofs::{
     MAX_CITED_ROWS, TitledTable, Wording, find_settings, list_cited,
 };
-use analysis_base::framework::registry::Context;
-use api::consumer_groups::GroupsTable;
+use analysis::framework::registry::Context;
 use evidence::query::promql;
+use ledger::claim::Claim;
 use ledger::model::state::{Evidence, State};
-use ledger::proof::{Claim, Proof, ProofContent, TableProof};
+use service_types::consumer_groups::GroupsTable;
+use views::proof::{Proof, ProofContent, TableProof};
 
 /// The snapshot that the claim rests on. A query of one metric has a chart of its own, so it counts
 /// only if the page drafted the finding.

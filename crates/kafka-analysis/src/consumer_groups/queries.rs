@@ -3,13 +3,13 @@
 use super::offsets::{self, Vectors};
 use crate::clusters::check_one_cluster;
 use crate::list_metric_names;
-use analysis_base::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
-use analysis_base::framework::registry::{Lookup, Source, refuse};
-use api::consumer_groups::ConsumerGroupsQuery;
-use api::error::ApiError;
-use api::plan::INSTANT;
-use api::records::RunStarted;
+use analysis::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use analysis::framework::registry::{Lookup, Source, refuse};
 use evidence::telemetry::spellings::{GroupExporter, RenamedLabel};
+use service_types::consumer_groups::ConsumerGroupsQuery;
+use service_types::error::ApiError;
+use service_types::plan::INSTANT;
+use service_types::records::RunStarted;
 
 /// Queues the lag and the offsets over a window and a snapshot at its end, and returns the snapshot.
 pub async fn run_queries(

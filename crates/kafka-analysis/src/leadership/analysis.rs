@@ -10,15 +10,15 @@ use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
 use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
-use analysis_base::framework::selection::{self, is_broker_info, query_of};
-use api::error::ApiError;
-use api::records::{LeadershipParams, MissingMinute, NOTHING};
+use analysis::framework::selection::{self, is_broker_info, query_of};
 use charts::Marker;
-use evidence::kafka::{KnownBrokers, Stall, Totals};
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
+use kafka::{KnownBrokers, Stall, Totals};
 use ledger::id::EvidenceId;
+use service_types::error::ApiError;
+use service_types::records::{LeadershipParams, MissingMinute, NOTHING};
 
 /// Without a history, stalls are searched this far around the selected time.
 const STALL_SEARCH_SECS: i64 = 3_600;

@@ -4,8 +4,8 @@ use super::{Loader, NAME, stalls_in};
 use crate::answers::{Fault, Line, Look, cite, join_names};
 use crate::clusters::find_other_clusters;
 use evidence::display::format_count;
-use evidence::kafka::{Broker, Distribution, Judgement, KnownBrokers, Signal, Stall};
 use evidence::time::Micros;
+use kafka::{Broker, Distribution, Judgement, KnownBrokers, Signal, Stall};
 use ledger::id::EvidenceId;
 
 /// A shorter stall is a single scrape, which a pause of the JVM can cause.

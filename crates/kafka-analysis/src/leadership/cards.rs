@@ -2,14 +2,14 @@
 
 use super::analysis::ClusterAnalysis;
 use super::{Loader, is_close};
-use analysis_base::framework::registry::Context;
-use api::charts::{ChartCard, ChartLinks};
-use api::records::{LeadershipParams, NOTHING};
+use analysis::framework::registry::Context;
 use charts::LeadershipLayout;
 use charts::inline::{Bar, BarChart, Status, Tone};
-use evidence::kafka::{Condition, Signal};
 use evidence::time::Micros;
+use kafka::{Condition, Signal};
 use ledger::model::event::Pin;
+use service_types::charts::{ChartCard, ChartLinks};
+use service_types::records::{LeadershipParams, NOTHING};
 use std::cmp::Reverse;
 use url::form_urlencoded;
 

@@ -6,10 +6,10 @@ use super::kinds::{Provenance, find_unfiltered_source};
 use super::reading::Snapshot;
 use super::screen_tables::find_label;
 use super::{CLOSE_SECS, Loader};
-use api::records::LeadershipSection;
-use evidence::kafka::{Difference, Distribution, Origin, Totals, called};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
+use kafka::{Difference, Distribution, Origin, Totals, called};
 use ledger::id::EvidenceId;
+use service_types::records::LeadershipSection;
 
 /// The title of the section that lists the differences.
 pub(super) const DISAGREEMENT_TITLE: &str = "Readings that disagree";

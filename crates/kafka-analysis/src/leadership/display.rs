@@ -7,13 +7,13 @@ use super::populations::CountedSet;
 use super::screen_tables::restate;
 use super::views::{View, load_page};
 use super::worst_time::find_resolved_end;
-use analysis_base::framework::registry::Context;
-use api::analyses::Draft;
-use api::charts::{LeadershipDashboard, LeadershipDisplay};
-use api::error::ApiError;
-use api::records::{LeadershipPage, LeadershipParams};
+use analysis::framework::registry::Context;
 use charts::LeadershipLayout;
 use evidence::time::Micros;
+use service_types::analyses::Draft;
+use service_types::charts::{LeadershipDashboard, LeadershipDisplay};
+use service_types::error::ApiError;
+use service_types::records::{LeadershipPage, LeadershipParams};
 
 pub(super) struct BuiltDisplay {
     pub display: LeadershipDisplay,

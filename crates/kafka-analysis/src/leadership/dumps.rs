@@ -2,10 +2,10 @@
 
 use super::MAX_PASTES;
 use super::kinds::is_text;
-use analysis_base::framework::registry::EvidenceStore;
-use evidence::kafka::called;
+use analysis::framework::registry::EvidenceStore;
 use evidence::time::Micros;
 use file_readers::{Options, Report, analyze};
+use kafka::called;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};

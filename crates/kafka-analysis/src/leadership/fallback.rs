@@ -7,14 +7,14 @@ use super::populations::PartitionSet;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
 use crate::clusters::find_other_clusters;
-use analysis_base::framework::registry::BlobContent;
-use api::error::ApiError;
-use evidence::kafka::{KnownBrokers, origin_of};
+use analysis::framework::registry::BlobContent;
 use evidence::query::Query;
 use evidence::reading::{Data, Outcome};
 use evidence::time::Micros;
+use kafka::{KnownBrokers, origin_of};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
+use service_types::error::ApiError;
 
 /// The reading to show, if any, and why it is not the one that the user expects.
 pub(super) struct Selection {

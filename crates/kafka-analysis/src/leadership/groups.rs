@@ -4,12 +4,12 @@ use super::analysis::invalid_parameter;
 use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
-use analysis_base::framework::registry::BlobContent;
-use analysis_base::framework::selection::series_of;
-use api::error::ApiError;
-use evidence::kafka::{Subscriptions, subscriptions_in};
+use analysis::framework::registry::BlobContent;
+use analysis::framework::selection::series_of;
+use kafka::{Subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, EvidenceKind};
+use service_types::error::ApiError;
 use std::sync::Arc;
 
 /// Marks a consumer group in the topic filter. Topic names cannot contain a colon.

@@ -2,13 +2,13 @@
 
 use super::analysis::ClusterAnalysis;
 use super::ranked::{RankedBrokers, RankedRow};
-use api::records::NOTHING;
 use charts::LeadershipChart;
-use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall};
 use evidence::time::Micros;
+use kafka::{Broker, Condition, Distribution, Shortfall, Stall};
 use ledger::id::AnyId;
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
+use service_types::records::NOTHING;
 
 const NO_STALL: &str = "No stall shows at this minute.";
 const WIDEN_WINDOW: &str = "Query a longer window to find the nearest complete time.";

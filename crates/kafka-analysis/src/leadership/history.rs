@@ -2,9 +2,9 @@
 
 use super::reading::LeadershipReading;
 use super::shifts::find_shifts;
-use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Unavailability, describe_stalls};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
+use kafka::{Broker, Distribution, KnownBrokers, Stall, Unavailability, describe_stalls};
 use ledger::id::EvidenceId;
 
 /// One broker over time.

@@ -1,11 +1,11 @@
 //! Classifies evidence by its use on the leadership page.
 
-use analysis_base::framework::selection::{is_broker_info, query_of};
-use evidence::kafka::{
-    Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query,
-    origin_of,
-};
+use analysis::framework::selection::{is_broker_info, query_of};
 use evidence::query::promql;
+use evidence::query::promql::context::has_context;
+use kafka::{
+    Missing, Origin, RequestQueryKind, Signal, is_moves_query, is_scrapes_query, origin_of,
+};
 use ledger::id::EvidenceId;
 use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};

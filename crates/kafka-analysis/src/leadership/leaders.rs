@@ -7,16 +7,14 @@ use super::history::{BrokerHistory, ClusterHistory};
 use super::model::chart_leaders;
 use super::populations::PartitionSet;
 use super::ranked::RankedRow;
-use analysis_base::framework::registry::{Builder, Context, EvidenceStore, Shared};
-use api::error::ApiError;
-use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
-use api::records::LeadershipParams;
-use evidence::kafka::{
-    Broker, Condition, CountChange, Distribution, PresentCounts, Totals, Unavailability,
-};
+use analysis::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
+use kafka::{Broker, Condition, CountChange, Distribution, PresentCounts, Totals, Unavailability};
 use ledger::id::EvidenceId;
+use service_types::error::ApiError;
+use service_types::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
+use service_types::records::LeadershipParams;
 use std::sync::Arc;
 
 /// What is known of a broker up to a reading. A span or a period ends at the time of the reading if it

@@ -2,14 +2,13 @@
 
 use super::marks::to_marker;
 use super::model::chart_leaders;
-use analysis_base::framework::registry::Context;
-use api::error::ApiError;
-use api::kafka_readings::{DrawnChart, PageReading};
-use api::leaders::{Balance, BrokerLeaders, BrokerState, CoarseHistory, Leaders};
+use analysis::framework::registry::Context;
 use charts::{LeadershipChart, LeadershipLayout, Marker};
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
-use ledger::view::timeline;
+use service_types::error::ApiError;
+use service_types::kafka_readings::{DrawnChart, PageReading};
+use service_types::leaders::{Balance, BrokerLeaders, BrokerState, CoarseHistory, Leaders};
 use std::collections::BTreeSet;
 
 /// After a change, all brokers and the controller have been scraped again within this time.
@@ -29,7 +28,7 @@ pub async fn draw_page_reading(
     let store = context.evidence();
     let chart = chart_reading(store.state(), &leaders);
     let drawing = context.draw_leadership(&chart, LeadershipLayout::Page).await?;
-    let onset = timeline::onset(store.state());
+    let onset = ledger::rules::onset(store.state());
     store.compute(move || describe_reading(&leaders, onset, drawing.html.into_string())).await
 }
 

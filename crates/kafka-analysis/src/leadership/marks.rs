@@ -2,7 +2,7 @@
 
 use super::Loader;
 use super::kinds::is_leader_moves;
-use analysis_base::framework::selection::step_of;
+use analysis::framework::selection::step_of;
 use charts::Marker;
 use evidence::logs::entries::of_series;
 use evidence::time::{Micros, Window};

@@ -4,11 +4,11 @@ use super::analysis::ClusterAnalysis;
 use super::cards::{DIRECTORY_OFFLINE, to_status};
 use super::history::ClusterHistory;
 use super::leaders::list_stored_spans;
-use api::leaders::{BrokerLeaders, BrokerState, Leaders, Span};
 use charts::inline::{Status, Tone};
 use charts::{LeadershipBroker, LeadershipChart, LedSpan};
-use evidence::kafka::{Broker, Condition, Judgement, Stall, Unavailability};
 use evidence::time::{Micros, Window};
+use kafka::{Broker, Condition, Judgement, Stall, Unavailability};
+use service_types::leaders::{BrokerLeaders, BrokerState, Leaders, Span};
 
 /// The chart of a reading, without markers.
 pub fn chart_leaders(leaders: &Leaders) -> LeadershipChart {

@@ -8,12 +8,12 @@ use super::cards::encode;
 use super::kinds::{Provenance, find_unfiltered_source};
 use super::reading::LeadershipReading;
 use super::{CLOSE_SECS, Loader, MIN_HISTORY_SAMPLES};
-use api::charts::Population;
 use evidence::display::{format_count, format_grouped};
-use evidence::kafka::{Distribution, KnownBrokers, Origin};
 use evidence::time::{Micros, Window};
+use kafka::{Distribution, KnownBrokers, Origin};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
+use service_types::charts::Population;
 use std::cmp::Reverse;
 
 /// Each of them is parsed for every page, and a switch has room for only a few names.

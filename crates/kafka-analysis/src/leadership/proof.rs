@@ -4,17 +4,18 @@ use super::analysis::ClusterAnalysis;
 use super::kinds::is_ranking_signal;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::{Loader, NAME, is_close, read_params};
-use analysis_base::framework::proofs::{Wording, find_settings, list_cited};
-use analysis_base::framework::registry::{Context, EvidenceStore};
-use analysis_base::framework::selection::query_of;
-use api::records::{LeadershipParams, NOTHING};
+use analysis::framework::proofs::{Wording, find_settings, list_cited};
+use analysis::framework::registry::{Context, EvidenceStore};
+use analysis::framework::selection::query_of;
 use charts::inline::{Bar, BarChart, FigureOptions, LeadershipFigure};
 use charts::{LeadershipChart, LeadershipLayout, Marker};
-use evidence::kafka::origin_of;
 use evidence::time::Micros;
+use kafka::origin_of;
+use ledger::claim::Claim;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
-use ledger::proof::{ChartProof, Claim, Proof, ProofContent};
+use service_types::records::{LeadershipParams, NOTHING};
+use views::proof::{ChartProof, Proof, ProofContent};
 
 /// The cited evidence that may have leader counts. Pasted output is a table of its own, so it counts
 /// only if the page drafted the finding.

@@ -2,18 +2,15 @@
 
 use crate::clusters::check_one_cluster;
 use crate::list_metric_names;
-use analysis_base::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
-use analysis_base::framework::registry::{Lookup, Source, refuse};
-use api::error::ApiError;
-use api::plan::{INSTANT, Step, plan_query};
-use api::records::{LeadershipQueryForm, RunStarted};
-use evidence::kafka::{
-    LeadershipMetric, QueryFilter, add_earlier_brokers, build_queries, has_leader_counts,
-};
+use analysis::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use analysis::framework::registry::{Lookup, Source, refuse};
 use evidence::query::promql;
 use evidence::time::Window;
+use kafka::{LeadershipMetric, QueryFilter, add_earlier_brokers, build_queries, has_leader_counts};
 use ledger::model::state::State;
-use ledger::view::timeline;
+use service_types::error::ApiError;
+use service_types::plan::{INSTANT, Step, plan_query};
+use service_types::records::{LeadershipQueryForm, RunStarted};
 
 /// Queues the queries for a reading and returns the preferred one.
 pub async fn run_queries(
@@ -31,7 +28,7 @@ pub async fn run_queries(
     let names = list_metric_names(source, lookup).await?;
     let mut queries = build_queries(wanted, &names, only, step_secs);
     // A recording answers only the queries that it has.
-    if let Some(onset) = timeline::onset(source.state()).filter(|_| !source.is_replayed()) {
+    if let Some(onset) = ledger::rules::onset(source.state()).filter(|_| !source.is_replayed()) {
         for query in &mut queries {
             add_earlier_brokers(query, &names, only.series, window.start.secs() - onset.secs());
         }

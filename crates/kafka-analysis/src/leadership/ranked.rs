@@ -1,11 +1,11 @@
 //! Joins leader counts with the signals that show stalls.
 
 use super::is_close;
-use evidence::kafka::{
-    Broker, Condition, Conditions, Distribution, KnownBrokers, Ranking, Signal, Unavailability,
-};
 use evidence::time::Micros;
 use evidence::values::number::Number;
+use kafka::{
+    Broker, Condition, Conditions, Distribution, KnownBrokers, Ranking, Signal, Unavailability,
+};
 use ledger::id::EvidenceId;
 
 /// A rank correlation below this is weak.

@@ -1,10 +1,10 @@
 //! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
 //! `kafka-topics --describe` or rpk.
 
-use analysis_base::framework::registry::BlobContent;
-use analysis_base::framework::selection::step_of;
-use evidence::kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
+use analysis::framework::registry::BlobContent;
+use analysis::framework::selection::step_of;
 use evidence::time::{Micros, Window};
+use kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
 use ledger::id::EvidenceId;
 use ledger::model::state::EvidenceKind;
 use regex::{Regex, RegexBuilder};

@@ -1,11 +1,11 @@
 //! Counts the failed scrapes of each broker and exporter, and charts how long scrapes took.
 
-use analysis_base::framework::selection::step_of;
+use analysis::framework::selection::step_of;
 use charts::{Chart, ChartParams};
-use evidence::kafka::{Target, scrapes};
 use evidence::query::Query;
 use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table};
 use evidence::values::number::Number;
+use kafka::{Target, scrapes};
 use std::collections::BTreeMap;
 
 /// Returns a summary, and a table with one row per target.

@@ -1,9 +1,9 @@
 //! Makes the page's tables agree with its chart. CSV files and REST have the longer names of brokers, and
 //! ratios that divide by missing brokers too.
 
-use evidence::kafka::{Broker, Distribution};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::values::number::Number;
+use kafka::{Broker, Distribution};
 
 /// The columns whose cells name brokers.
 const BROKER_COLUMNS: [&str; 3] = ["broker", "from", "to"];

@@ -10,16 +10,16 @@ use super::scrapes::summarize_scrapes;
 use super::screen_tables::find_label;
 use super::shifts::describe_shifts;
 use super::{Loader, ReplicaProblems, StallEvidence};
-use analysis_base::framework::selection::query_of;
-use api::records::{LeadershipSection, SectionChart};
-use evidence::kafka::{
-    Broker, Condition, Distribution, Judgement, Stall, Totals, describe_stalls, moved, steps,
-};
+use analysis::framework::selection::query_of;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::duration_text;
 use evidence::values::number::Number;
+use kafka::{
+    Broker, Condition, Distribution, Judgement, Stall, Totals, describe_stalls, moved, steps,
+};
 use ledger::id::EvidenceId;
 use ledger::rules::absence_of;
+use service_types::records::{LeadershipSection, SectionChart};
 
 impl Loader<'_> {
     /// The page's sections in order, with untruncated tables.
@@ -471,7 +471,7 @@ fn build_change_section(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
                 Column::new("led after", ColumnRole::Count),
                 Column::new("change", ColumnRole::Value),
             ];
-            let change = |step: &evidence::kafka::Step| match (step.before, step.after) {
+            let change = |step: &kafka::Step| match (step.before, step.after) {
                 (Some(before), Some(after)) => {
                     Number::parse(&format!("{:+}", i128::from(after) - i128::from(before)))
                         .map_or(Cell::None, Cell::Number)

@@ -2,10 +2,10 @@
 
 use super::analysis::ClusterAnalysis;
 use super::views::load_view;
-use analysis_base::framework::registry::Context;
-use api::analyses::Draft;
-use api::records::{LeadershipPage, LeadershipParams, NOTHING};
-use evidence::kafka::{Broker, Condition};
+use analysis::framework::registry::Context;
+use kafka::{Broker, Condition};
+use service_types::analyses::Draft;
+use service_types::records::{LeadershipPage, LeadershipParams, NOTHING};
 
 /// Only the check of numbers reads these drafts.
 pub(super) async fn list_drafts(context: &dyn Context, page: &LeadershipPage) -> Vec<Draft> {

@@ -5,7 +5,6 @@ mod sets;
 
 use super::*;
 use crate::test_store::TestStore;
-use api::records::{MissingMinute, NOTHING};
 use charts::LedSpan;
 use evidence::query::QuerySpec;
 use evidence::reading::Cell;
@@ -15,6 +14,7 @@ use ledger::model::linked_runs::PlaybookCheck;
 use ledger::model::state::{Action, Answered, Done, Progress, Run, Stamp, TimelineEntry};
 use ledger::subjects::evidence::EvidenceDetails;
 use serde_json::{Value, json};
+use service_types::records::{MissingMinute, NOTHING};
 use sources::parse_response;
 use store::blobs::{BlobStore, FileBlobStore};
 use tempfile::TempDir;

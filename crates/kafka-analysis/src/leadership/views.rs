@@ -3,12 +3,12 @@
 use super::analysis::ClusterAnalysis;
 use super::scrapes::chart_durations;
 use super::{Loader, page};
-use analysis_base::framework::registry::{Builder, Context, EvidenceStore, Shared};
-use api::error::ApiError;
-use api::records::{LeadershipPage, LeadershipParams, LeadershipSection};
+use analysis::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use charts::{Chart, LeadershipChart};
-use evidence::kafka::Stall;
 use evidence::time::{Micros, Window};
+use kafka::Stall;
+use service_types::error::ApiError;
+use service_types::records::{LeadershipPage, LeadershipParams, LeadershipSection};
 use std::sync::Arc;
 
 /// The data behind a page's charts and tables.

@@ -2,13 +2,13 @@
 
 use super::reading::LeadershipReading;
 use super::{Loader, stalls_in};
-use analysis_base::framework::selection::{find_impact, keep_within};
-use api::error::ApiError;
-use evidence::kafka::{Distribution, KnownBrokers, Stall};
+use analysis::framework::selection::{find_impact, keep_within};
 use evidence::time::{Micros, Window};
+use kafka::{Distribution, KnownBrokers, Stall};
 use ledger::id::EvidenceId;
 use ledger::model::event::IncidentState;
 use ledger::model::state::{LifecycleChange, State};
+use service_types::error::ApiError;
 use std::collections::BTreeMap;
 
 /// A time and the sentence that says why it was chosen.

@@ -2,13 +2,13 @@
 
 use super::analyze;
 use super::loader::Loader;
-use analysis_base::framework::registry::EvidenceStore;
-use api::records::QueueMapParams;
+use analysis::framework::registry::EvidenceStore;
 use evidence::display::format_latency;
-use evidence::kafka::{Agreement, Conclusion, Peer, QueueMap, SlowStage, Stage, called};
 use evidence::time::Micros;
+use kafka::{Agreement, Conclusion, Peer, QueueMap, SlowStage, Stage, called};
 use ledger::id::EvidenceId;
 use ledger::rules::kafka_defaults::find_alert_request;
+use service_types::records::QueueMapParams;
 
 /// A stage must take this many times as long as before, and as on any other broker that slowed down.
 /// Load on the whole cluster gives smaller differences.

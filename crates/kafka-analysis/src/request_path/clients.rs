@@ -2,16 +2,16 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use analysis_base::framework::registry::BlobContent;
-use analysis_base::framework::selection::{invalid_parameter, parse_evidence_id, query_of, within};
-use api::error::ApiError;
-use api::records::QueueMapParams;
-use evidence::kafka::{ClientLatency, RequestQueryKind};
+use analysis::framework::registry::BlobContent;
+use analysis::framework::selection::{invalid_parameter, parse_evidence_id, query_of, within};
 use evidence::query::QuerySpec;
 use evidence::reading::{Cell, ColumnRole, Data, Point, Series, Table};
 use evidence::time::Window;
+use kafka::{ClientLatency, RequestQueryKind};
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, EvidenceKind, Progress};
+use service_types::error::ApiError;
+use service_types::records::QueueMapParams;
 use std::collections::BTreeMap;
 
 struct Latency {

@@ -3,20 +3,18 @@
 use super::PAGE;
 use super::runs::{AnalysisRun, list_runs};
 use crate::clusters::find_other_clusters;
-use analysis_base::framework::registry::{BlobContent, EvidenceStore};
-use analysis_base::framework::selection::{
-    invalid_parameter, parse_evidence_id, query_of, series_of,
-};
-use api::error::ApiError;
-use api::records::{NOTHING, QueueMapParams};
-use evidence::kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
+use analysis::framework::registry::{BlobContent, EvidenceStore};
+use analysis::framework::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use evidence::query::Query;
 use evidence::reading::{Data, Outcome, Series};
 use evidence::time::Window;
+use kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
 use ledger::id::EvidenceId;
 use ledger::model::event::Milestone;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::rules::milestone_times;
+use service_types::error::ApiError;
+use service_types::records::{NOTHING, QueueMapParams};
 use std::cmp::Reverse;
 
 pub(super) struct Loader<'a> {

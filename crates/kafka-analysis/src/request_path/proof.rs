@@ -2,16 +2,17 @@
 
 use super::runs::list_runs;
 use super::{NAME, analyze, read_params};
-use analysis_base::framework::proofs::{Wording, build_proof_table, find_settings, list_cited};
-use analysis_base::framework::registry::EvidenceStore;
-use analysis_base::framework::selection::find_impact;
-use api::records::{NOTHING, QueueMapParams};
+use analysis::framework::proofs::{Wording, build_proof_table, find_settings, list_cited};
+use analysis::framework::registry::EvidenceStore;
+use analysis::framework::selection::find_impact;
 use evidence::display::format_latency;
-use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, StageChange};
 use evidence::time::Window;
+use kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, StageChange};
+use ledger::claim::Claim;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
-use ledger::proof::{Claim, Proof, ProofContent, TableProof, TableRow};
+use service_types::records::{NOTHING, QueueMapParams};
+use views::proof::{Proof, ProofContent, TableProof, TableRow};
 
 /// The percentiles that the page shows unless another one decided, in thousandths.
 const BODY: u16 = 750;

@@ -3,17 +3,18 @@
 use super::runs::BASELINE;
 use crate::clusters::check_one_cluster;
 use crate::list_metric_names;
-use analysis_base::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
-use analysis_base::framework::registry::{Lookup, Source, refuse};
-use api::changes::Windows;
-use api::error::ApiError;
-use api::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};
-use evidence::kafka::{REQUESTS, RequestSelection};
+use analysis::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use analysis::framework::registry::{Lookup, Source, refuse};
 use evidence::reading::Reason;
+use evidence::telemetry::kafka_requests::REQUESTS;
 use evidence::time::Window;
+use kafka::RequestSelection;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::model::state::State;
 use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
+use service_types::changes::Windows;
+use service_types::error::ApiError;
+use service_types::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};
 
 const WINDOW_NAMES: [&str; 2] = ["incident", "healthy"];
 

@@ -1,7 +1,7 @@
 //! Recognizes which queries were sent together as an incident window and its baseline.
 
-use evidence::kafka::RequestQueryKind;
 use evidence::time::Window;
+use kafka::RequestQueryKind;
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, EvidenceKind, State};
 

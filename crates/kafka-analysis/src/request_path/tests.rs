@@ -251,7 +251,7 @@ async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read(
     let subset = fixture.page("E-3", "").await.map.unwrap();
     assert_eq!(
         (subset.rows[0].cells[0].qualifier, subset.export.len()),
-        (Some(evidence::kafka::Qualifier::NotRead), 0)
+        (Some(kafka::Qualifier::NotRead), 0)
     );
 }
 

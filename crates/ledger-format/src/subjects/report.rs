@@ -5,7 +5,7 @@ use crate::attribute::{Name, Stored};
 use ledger::id::{ActorId, AnyId};
 use ledger::model::authoring::SectionEdits;
 use ledger::model::event::{Event, ReportEvent};
-use ledger::post_mortem::published::DEFAULT_APPENDICES;
+use ledger::model::publication::DEFAULT_APPENDICES;
 use ledger::subjects::report::ReportField;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

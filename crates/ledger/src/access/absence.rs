@@ -122,14 +122,14 @@ fn find_last_handover(state: &State) -> Option<&Stamp> {
 
 /// Whether the present coordinator took the role themselves, in an incident to which `account` has
 /// only lent its token.
-pub(crate) fn was_taken_over_from(state: &State, account: &ActorId) -> bool {
+pub fn was_taken_over_from(state: &State, account: &ActorId) -> bool {
     let Some(incident) = &state.incident else { return false };
     find_last_handover(state).is_some_and(|handover| handover.by == incident.coordinator)
         && is_idle_opener(state, account)
 }
 
 /// When each member last stood in for `coordinator`.
-pub(crate) fn list_stand_ins<'a>(
+pub fn list_stand_ins<'a>(
     state: &'a State,
     coordinator: &'a ActorId,
 ) -> impl Iterator<Item = &'a Stamp> {

@@ -44,7 +44,7 @@ impl State {
     }
 
     /// Whether both are the same actor, a person and their own agent, or agents of one person.
-    pub(crate) fn is_same_person(&self, first: &ActorId, second: &ActorId) -> bool {
+    pub fn is_same_person(&self, first: &ActorId, second: &ActorId) -> bool {
         first == second || self.find_person(first) == self.find_person(second)
     }
 

@@ -33,7 +33,7 @@ struct Joined {
 /// Why a person did not get a stream of their link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Obstacle {
+pub enum Obstacle {
     Owned,
     /// Their role in the incident cannot query.
     Role,
@@ -138,6 +138,6 @@ pub fn plan_arrival(
 }
 
 /// The streams that a person's link named, and why they did not get them when they joined.
-pub(crate) fn list_missed(state: &State, person: &ActorId) -> BTreeMap<StreamKey, Obstacle> {
+pub fn list_missed(state: &State, person: &ActorId) -> BTreeMap<StreamKey, Obstacle> {
     state.team.invitations.missed.get(person).cloned().unwrap_or_default()
 }

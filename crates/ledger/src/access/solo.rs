@@ -94,7 +94,7 @@ fn plan_changes(state: &State, person: &ActorId, key: &StreamKey) -> Vec<Event> 
 }
 
 /// The streams that `person` would take by querying them.
-pub(crate) fn list_takeable_streams(state: &State, person: &ActorId) -> Vec<StreamKey> {
+pub fn list_takeable_streams(state: &State, person: &ActorId) -> Vec<StreamKey> {
     let free: Vec<StreamKey> = (state.streams.iter())
         .filter(|stream| is_free(stream))
         .map(|stream| stream.key.clone())

@@ -10,11 +10,13 @@ mod outline;
 mod section;
 mod suggestion;
 
+pub use outline::OutlineEntry;
+
+pub use key::Layout;
+
 pub use edit::{FigureSlot, ReportEdit, SuggestedChange};
-pub(crate) use key::Layout;
 pub use key::SectionKey;
 pub use outline::Outline;
-pub(crate) use outline::OutlineEntry;
 pub(crate) use section::{FigureChoice, RowChoice};
 pub use section::{PastBelief, SectionEdits};
 pub use suggestion::Suggestion;
@@ -37,7 +39,7 @@ impl<T: Clone> Stamped<T> {
 
 impl State {
     /// Whether anybody has changed the outline or a section.
-    pub(crate) fn is_report_edited(&self) -> bool {
+    pub fn is_report_edited(&self) -> bool {
         self.report.outline.is_some() || !self.report.sections.is_empty()
     }
 }

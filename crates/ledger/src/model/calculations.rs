@@ -34,7 +34,7 @@ impl Evidence {
 impl State {
     /// The queries and files behind a calculation, through any calculations in between. Other
     /// evidence is its own origin.
-    pub(crate) fn list_origins(&self, id: EvidenceId) -> Vec<&Evidence> {
+    pub fn list_origins(&self, id: EvidenceId) -> Vec<&Evidence> {
         let (mut origins, mut visited, mut pending) = (Vec::new(), BTreeSet::new(), vec![id]);
         while let Some(id) = pending.pop() {
             match self.evidence.get(&id).filter(|_| visited.insert(id)) {

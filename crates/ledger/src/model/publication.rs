@@ -5,13 +5,16 @@ mod appendix;
 mod current;
 mod stored;
 
+pub use current::CurrentVersion;
+
+use crate::id::AnyId;
 use crate::model::command::ReportField;
 use crate::model::event::Part;
 use crate::model::state::State;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 pub use appendix::Appendix;
-pub(crate) use current::CurrentVersion;
 pub use stored::StoredVersion;
 
 /// The edition of the rules that publishing sets.
@@ -19,9 +22,20 @@ pub(crate) const EDITION: u32 = 2;
 /// No event has this edition. It marks a state from which a version without one is rebuilt.
 const FIRST_EDITION: u32 = 1;
 
+/// The appendices of a version for which none were chosen.
+pub const DEFAULT_APPENDICES: [Appendix; 7] = [
+    Appendix::Timeline,
+    Appendix::Hypotheses,
+    Appendix::Findings,
+    Appendix::Actions,
+    Appendix::Note,
+    Appendix::Evidence,
+    Appendix::OpenPoints,
+];
+
 impl State {
     /// Whether this is the state of a version that was published in the first edition.
-    pub(crate) fn is_first_edition(&self) -> bool {
+    pub fn is_first_edition(&self) -> bool {
         match self.report.edition {
             Some(edition) => edition == FIRST_EDITION,
             None => self.ends_with_publishing(),
@@ -63,4 +77,17 @@ pub fn section_text(state: &State, part: Part) -> Option<&str> {
     };
     let field = ReportField::of_part(part).and_then(|field| state.report_text(field));
     field.or_else(|| Some(state.parts.get(&part).or(fallback)?.text.as_str()))
+}
+
+/// The location of a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Place {
+    Impact,
+    /// The latest status summary.
+    Stand,
+    /// A manually written post-mortem section.
+    Part(Part),
+    /// A note paragraph or a timeline entry.
+    Thing(AnyId),
 }

@@ -2,18 +2,6 @@
 //!
 //! Items are shared through `Arc`, so a snapshot costs only a few maps of pointers.
 
-use crate::id::{
-    ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
-    ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
-};
-use crate::model::event::{Cite, IncidentState, Milestone, Part, Pin, Role, SourceMode};
-use crate::model::linked_runs::{Diagnosis, RunLink};
-use crate::model::trap::Traps;
-use evidence::time::Micros;
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-
 mod field_writes;
 mod lifecycle;
 
@@ -37,6 +25,18 @@ pub use crate::subjects::team::{Member, Stream, Team};
 pub use crate::subjects::timeline::{TimelineEntry, TimelineFacts};
 pub use field_writes::{FieldWrite, FieldWrites};
 pub use lifecycle::{LifecycleChange, LifecycleEntry};
+
+use crate::id::{
+    ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
+    ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
+};
+use crate::model::event::{Cite, IncidentState, Milestone, Part, Pin, Role, SourceMode};
+use crate::model::linked_runs::{Diagnosis, RunLink};
+use crate::model::trap::Traps;
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// An incident as of one sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -243,7 +243,7 @@ impl State {
         }
     }
 
-    pub(crate) fn list_open_contradictions(&self) -> impl Iterator<Item = &Contradiction> {
+    pub fn list_open_contradictions(&self) -> impl Iterator<Item = &Contradiction> {
         self.contradictions.values().map(|item| &**item).filter(|item| item.explained.is_none())
     }
 

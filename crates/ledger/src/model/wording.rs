@@ -4,7 +4,7 @@ use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::state::State;
 
 /// What a subject needs to put its events into words.
-pub(crate) struct Wording<'a> {
+pub struct Wording<'a> {
     /// The state after the last event of the list.
     pub state: &'a State,
     pub name_person: &'a dyn Fn(&ActorId) -> String,
@@ -20,7 +20,7 @@ impl Wording<'_> {
     }
 }
 
-pub(crate) struct Row {
+pub struct Row {
     pub item: Option<AnyId>,
     /// A short label for the change.
     pub did: String,
@@ -28,11 +28,11 @@ pub(crate) struct Row {
     pub text: String,
 }
 
-pub(crate) fn row(item: Option<AnyId>, did: impl Into<String>, text: &str) -> Option<Row> {
+pub fn row(item: Option<AnyId>, did: impl Into<String>, text: &str) -> Option<Row> {
     Some(Row { item, did: did.into(), text: text.to_owned() })
 }
 
-pub(crate) fn item_row(item: impl Into<AnyId>, did: impl Into<String>, text: &str) -> Option<Row> {
+pub fn item_row(item: impl Into<AnyId>, did: impl Into<String>, text: &str) -> Option<Row> {
     row(Some(item.into()), did, text)
 }
 
@@ -43,6 +43,6 @@ pub(crate) fn field_row(item: Option<AnyId>, label: &str, text: &str) -> Option<
 }
 
 /// A code span keeps the query from being parsed as markup or IDs.
-pub(crate) fn format_code(query: &str) -> String {
+pub fn format_code(query: &str) -> String {
     format!("`{}`", query.replace('`', "'"))
 }

@@ -17,6 +17,8 @@ mod plain;
 mod together;
 mod wording;
 
+pub use together::group_close_actions;
+
 use crate::id::ActionId;
 use crate::model::event::StatedOutcome;
 use crate::model::state::{Action, State};
@@ -30,7 +32,6 @@ use serde::{Deserialize, Serialize};
 
 pub use pending::{describe_pending_actions, pending_actions};
 pub use plain::PlainVerdict;
-pub(crate) use together::group_close_actions;
 
 /// What became of one action.
 #[derive(Clone)]
@@ -159,7 +160,7 @@ fn judge_report(reported: Option<StatedOutcome>) -> ActionStatus {
 }
 
 /// Whether somebody could have picked the action's metric for its result.
-pub(crate) fn is_picked_afterwards(state: &State, action: &Action) -> bool {
+pub fn is_picked_afterwards(state: &State, action: &Action) -> bool {
     // The alert's metric was fixed before the action, whenever it was attached to the action.
     let is_alert_metric =
         action.expects.as_ref().is_some_and(|(_, effect)| state.is_alert_metric(effect));
@@ -199,7 +200,7 @@ impl ActionVerdict<'_> {
     }
 
     /// Whether its figures are those of the action, and not of another step of the same fix.
-    pub(crate) fn is_measured_on(&self, action: &Action) -> bool {
+    pub fn is_measured_on(&self, action: &Action) -> bool {
         self.action.id == action.id
     }
 

@@ -269,7 +269,7 @@ impl Assessment {
     }
 
     /// One of its levels, with the unit.
-    pub(crate) fn format_level(&self, value: f64) -> String {
+    pub fn format_level(&self, value: f64) -> String {
         match self.scaled_secs {
             Some(secs) => format_value(value / secs as f64, "/s"),
             None => format_value(value, &self.unit),

@@ -8,7 +8,7 @@ use super::supporting_findings;
 use crate::id::{AnyId, FindingId};
 use crate::model::state::{Contradiction, State};
 
-pub(crate) const DISPUTED_BASIS: &str = "based on a disputed finding";
+pub const DISPUTED_BASIS: &str = "based on a disputed finding";
 
 impl Contradiction {
     /// `None` unless this contradiction is a dispute.
@@ -21,13 +21,13 @@ impl Contradiction {
 }
 
 /// An open dispute.
-pub(crate) struct Dispute<'a> {
+pub struct Dispute<'a> {
     pub finding: FindingId,
     pub contradiction: &'a Contradiction,
 }
 
 /// Oldest first.
-pub(crate) fn list_disputes(state: &State) -> impl Iterator<Item = Dispute<'_>> {
+pub fn list_disputes(state: &State) -> impl Iterator<Item = Dispute<'_>> {
     let open = state.contradictions.values().filter(|found| found.explained.is_none());
     open.filter_map(|contradiction| {
         Some(Dispute { finding: contradiction.disputed_finding()?, contradiction })
@@ -35,7 +35,7 @@ pub(crate) fn list_disputes(state: &State) -> impl Iterator<Item = Dispute<'_>> 
 }
 
 /// The open dispute of a finding, or those of the findings that support a hypothesis.
-pub(crate) fn list_disputes_of(state: &State, item: AnyId) -> impl Iterator<Item = Dispute<'_>> {
+pub fn list_disputes_of(state: &State, item: AnyId) -> impl Iterator<Item = Dispute<'_>> {
     list_disputes(state).filter(move |dispute| match item {
         AnyId::FindingId(id) => dispute.finding == id,
         AnyId::HypothesisId(id) => state.hypotheses.get(&id).is_some_and(|hypothesis| {
@@ -51,7 +51,7 @@ pub fn find_dispute(state: &State, item: AnyId) -> Option<&Contradiction> {
 }
 
 /// The mark of a finding or hypothesis in a text for any audience, so it has no name or ID.
-pub(crate) fn mark_dispute(state: &State, item: AnyId) -> Option<&'static str> {
+pub fn mark_dispute(state: &State, item: AnyId) -> Option<&'static str> {
     find_dispute(state, item)?;
     Some(if matches!(item, AnyId::FindingId(_)) { "disputed" } else { DISPUTED_BASIS })
 }

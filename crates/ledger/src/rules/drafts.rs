@@ -93,7 +93,7 @@ pub fn draft_summary(state: &State) -> Drafts {
 }
 
 /// The impact according to the findings, whether or not somebody has written a statement.
-pub(crate) fn draft_impact_statement(state: &State) -> Option<String> {
+pub fn draft_impact_statement(state: &State) -> Option<String> {
     Some(draft_impact(state, &RetractionImpact::of(state))?.text)
 }
 
@@ -120,7 +120,7 @@ pub fn draft_resolution(state: &State) -> Option<String> {
 
 /// Whether `text` is today's draft of the status, or its first sentences, without any edit. Then it
 /// only quotes the explanation and the latest action, perhaps with the verdict of its own time.
-pub(crate) fn is_unedited_draft(state: &State, text: &str) -> bool {
+pub fn is_unedited_draft(state: &State, text: &str) -> bool {
     let Some(draft) = draft_status(state, &RetractionImpact::of(state), None) else { return false };
     let rest = draft.text.strip_prefix(remove_quoted_verdict(state, text));
     rest.is_some_and(|rest| rest.is_empty() || (text.ends_with('.') && rest.starts_with(' ')))
@@ -167,7 +167,7 @@ pub(crate) fn quote_root_causes(state: &State) -> String {
 }
 
 /// Like [`quote_root_causes`], or else the cause that a person wrote without a hypothesis.
-pub(crate) fn quote_given_cause(state: &State) -> Option<String> {
+pub fn quote_given_cause(state: &State) -> Option<String> {
     if root_causes(state).is_empty() {
         let written = state.report_text(ReportField::RootCause)?;
         return Some(format!("{ROOT_CAUSE}: {written}"));
@@ -264,7 +264,7 @@ fn offer(
 }
 
 /// Each finding about the incident's impact, as Markdown that cites it.
-pub(crate) fn quote_impact_findings(state: &State) -> impl Iterator<Item = String> {
+pub fn quote_impact_findings(state: &State) -> impl Iterator<Item = String> {
     state
         .list_impact_findings()
         .map(|finding| cite(skip_cited_lines(&finding.text), finding.id.into()))
@@ -450,7 +450,7 @@ fn find_outcome_seq(action: &Action, done: &Done) -> u64 {
 }
 
 /// The passages that a draft with these citations quotes from the record.
-pub(crate) fn list_quotes(state: &State, cites: &[Cite]) -> Vec<String> {
+pub fn list_quotes(state: &State, cites: &[Cite]) -> Vec<String> {
     let mut texts = Vec::new();
     for cite in cites {
         match cite.id {

@@ -225,7 +225,7 @@ pub(crate) fn stated_afterwards(action: &Action) -> bool {
 
 /// A time with zero seconds is assumed to have minute precision, so this returns the end of that
 /// minute.
-pub(crate) fn latest_possible_time(done: Micros) -> Micros {
+pub fn latest_possible_time(done: Micros) -> Micros {
     if done.0 % 60_000_000 == 0 { done.plus_secs(60) } else { done }
 }
 

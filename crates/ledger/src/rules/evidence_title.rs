@@ -3,11 +3,11 @@
 //! The title that someone gave it comes first. A query of metrics then has the title from the catalog
 //! or from its source's metadata, which is recorded with the query, and otherwise its metric's name.
 
+use crate::claim::presentation::is_same_query;
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::SYSTEM_ACTOR;
 use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
-use crate::proof::is_same_query;
 use evidence::display::shorten;
 use evidence::query::{QuerySpec, SCAN, query_title, title_described_query};
 use evidence::secrets::mask;
@@ -15,7 +15,7 @@ use evidence::secrets::mask;
 /// This many characters fill two lines of a caption.
 const MAX_QUERY_CHARS: usize = 200;
 /// Stands for a query of metrics in a report that hides queries.
-pub(crate) const UNTITLED: &str = "The measured metric";
+pub const UNTITLED: &str = "The measured metric";
 
 /// Plain text that may have parts of a query. A report that hides queries needs [`title_without_query`].
 pub fn title_evidence(state: &State, record: &Evidence) -> String {

@@ -8,16 +8,16 @@ use crate::text::skip_cited_lines;
 
 /// A finding that someone tied to a hypothesis.
 #[derive(Clone, Copy)]
-pub(crate) struct FindingLink<'a> {
-    pub(crate) finding: &'a Finding,
-    pub(crate) rules_out: bool,
-    pub(crate) stamp: &'a Stamp,
+pub struct FindingLink<'a> {
+    pub finding: &'a Finding,
+    pub rules_out: bool,
+    pub stamp: &'a Stamp,
     /// Set if it ruled out the hypothesis, which was reopened since.
-    pub(crate) dispute: Option<&'a AuthoredText>,
+    pub dispute: Option<&'a AuthoredText>,
 }
 
 /// Oldest first. A merge takes the links of the absorbed hypothesis to its survivor.
-pub(crate) fn list_links(state: &State, id: HypothesisId) -> impl Iterator<Item = FindingLink<'_>> {
+pub fn list_links(state: &State, id: HypothesisId) -> impl Iterator<Item = FindingLink<'_>> {
     let links = if state.absorbed_by(id).is_some() { Vec::new() } else { collect_links(state, id) };
     links.into_iter()
 }

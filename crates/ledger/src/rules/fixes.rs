@@ -41,7 +41,7 @@ pub fn are_fixes_drafted(state: &State) -> bool {
 }
 
 /// Whether it cites hypotheses, and all of them are ruled out or retracted.
-pub(crate) fn has_lost_hypothesis(state: &State, action: &Action) -> bool {
+pub fn has_lost_hypothesis(state: &State, action: &Action) -> bool {
     let cited = action.cites.iter().filter_map(|cite| match cite.id {
         AnyId::HypothesisId(id) => state.hypotheses.get(&state.find_survivor(id)),
         _ => None,
@@ -53,7 +53,7 @@ pub(crate) fn has_lost_hypothesis(state: &State, action: &Action) -> bool {
 }
 
 /// The actions that are done and not retracted, oldest first.
-pub(crate) fn list_done_actions(state: &State) -> Vec<&Action> {
+pub fn list_done_actions(state: &State) -> Vec<&Action> {
     let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
     done.retain(|action| action.done.is_some() && !state.is_retracted(action.id));
     done.sort_by_key(|action| done_at(action));

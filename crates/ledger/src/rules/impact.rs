@@ -24,9 +24,9 @@ use evidence::time::{Micros, Window};
 /// be after a short impact has ended.
 pub(crate) const MAX_ALERT_DELAY_SECS: i64 = 600;
 /// More periods than this would fill half a page of a report, which therefore only counts them.
-pub(crate) const MAX_LISTED_PERIODS: usize = 12;
+pub const MAX_LISTED_PERIODS: usize = 12;
 /// What people see as the name of a further onset.
-pub(crate) const FURTHER_ONSET_LABEL: &str = "Impact began again";
+pub const FURTHER_ONSET_LABEL: &str = "Impact began again";
 
 /// An interval of time in which the incident had an impact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -44,7 +44,7 @@ impl ImpactPeriod {
 
 /// The recorded start of a period.
 #[derive(Clone, Copy)]
-pub(crate) struct Onset {
+pub struct Onset {
     pub at: Micros,
     /// Set if its entry is a span.
     pub until: Option<Micros>,
@@ -61,7 +61,7 @@ impl Onset {
 }
 
 /// Oldest first. Empty without the Onset milestone, because the first period is then unknown.
-pub(crate) fn list_onsets(state: &State) -> Vec<Onset> {
+pub fn list_onsets(state: &State) -> Vec<Onset> {
     let [milestone, ..] = milestone_times(state);
     let Some(at) = milestone.at else { return Vec::new() };
     let mut onsets = vec![match milestone.moment.and_then(|id| state.moments.get(&id)) {
@@ -77,14 +77,14 @@ pub(crate) fn list_onsets(state: &State) -> Vec<Onset> {
 
 /// The times of the Recovery entries, oldest first. The entry that marks the resolution has that
 /// type too, but may be long after the impact.
-pub(crate) fn list_recoveries(state: &State) -> Vec<Micros> {
+pub fn list_recoveries(state: &State) -> Vec<Micros> {
     list_times(state, |entry| {
         state.entry_type(entry.id) == Some(EntryType::Recovery)
             && state.milestones.get(&Milestone::Resolved) != Some(&entry.id)
     })
 }
 
-pub(crate) fn is_alert(state: &State, entry: &TimelineEntry) -> bool {
+pub fn is_alert(state: &State, entry: &TimelineEntry) -> bool {
     entry.kind == TimelineEntryKind::Alert || state.entry_type(entry.id) == Some(EntryType::Alert)
 }
 
@@ -193,7 +193,7 @@ fn find_renewed_alert(alerts: &[Micros], began: Micros, recovered: Micros) -> Op
 }
 
 /// Whether the investigation was not resumed after the `recovery`.
-pub(crate) fn has_held(state: &State, recovery: Micros) -> bool {
+pub fn has_held(state: &State, recovery: Micros) -> bool {
     find_relapse(state).is_none_or(|relapse| relapse.resumed.at <= recovery)
 }
 

@@ -4,7 +4,7 @@ use crate::id::EvidenceId;
 use crate::model::state::State;
 use crate::rules::kafka_pages::shows_kafka_views;
 use crate::rules::onset;
-use evidence::kafka::{MORE_REQUESTS, REQUESTS};
+use evidence::telemetry::kafka_requests::{MORE_REQUESTS, REQUESTS};
 use evidence::telemetry::{LabelRole, is_place_label};
 use evidence::time::Window;
 use serde::Deserialize;

@@ -73,7 +73,7 @@ fn find_impact_end(state: &State) -> Option<Micros> {
 
 /// When the incident ended, if it was only entered afterwards. The times at which somebody wrote a
 /// text or changed the status then say nothing about it.
-pub(crate) fn find_past_end(state: &State) -> Option<Micros> {
+pub fn find_past_end(state: &State) -> Option<Micros> {
     let opened = state.incident.as_ref()?.opened.at;
     let [.., resolved] = milestone_times(state);
     let end = find_impact_end(state).or(resolved.at)?;
@@ -81,13 +81,13 @@ pub(crate) fn find_past_end(state: &State) -> Option<Micros> {
 }
 
 /// The last time that the status went back to Investigating.
-pub(crate) struct Relapse<'a> {
+pub struct Relapse<'a> {
     /// The change to Mitigated or Resolved that did not hold.
     pub declared: &'a LifecycleEntry,
     pub resumed: &'a LifecycleEntry,
 }
 
-pub(crate) fn find_relapse(state: &State) -> Option<Relapse<'_>> {
+pub fn find_relapse(state: &State) -> Option<Relapse<'_>> {
     let mut newest_first = state.lifecycle.iter().rev();
     let resumed = newest_first
         .find(|entry| entry.change == LifecycleChange::Status(IncidentState::Investigating))?;

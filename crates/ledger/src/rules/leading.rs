@@ -75,7 +75,7 @@ pub(crate) fn list_open_contradictions(
 
 /// What speaks against a marked root cause, such as `Contradicted by X-1`. The mark stays until a
 /// person decides, so this is shown beside it.
-pub(crate) fn describe_objections(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+pub fn describe_objections(state: &State, hypothesis: &Hypothesis) -> Option<String> {
     if hypothesis.cause.is_none() || state_of(state, hypothesis) != HypothesisState::Contradicted {
         return None;
     }
@@ -87,7 +87,7 @@ pub(crate) fn describe_objections(state: &State, hypothesis: &Hypothesis) -> Opt
     Some(format!("Contradicted by {}", ids.join(", ")))
 }
 
-pub(crate) fn contributing_factors(state: &State) -> Vec<&Hypothesis> {
+pub fn contributing_factors(state: &State) -> Vec<&Hypothesis> {
     let contributes = |hypothesis: &&Hypothesis| {
         causal_role(state, hypothesis.id) == Some(CausalRole::ContributingFactor)
     };

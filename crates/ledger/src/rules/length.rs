@@ -24,7 +24,7 @@ pub struct Length {
 }
 
 /// The sum of the periods of impact. `None` unless its start is known, and every period has a length.
-pub(crate) fn measure_impact(state: &State) -> Option<Length> {
+pub fn measure_impact(state: &State) -> Option<Length> {
     let (periods, onsets) = (list_impact_periods(state), list_onsets(state));
     periods.first().and(find_key_times(state).impact_began)?;
     let mut total = Length { secs: 0, is_exact: state.list_chosen_periods().is_empty() };
@@ -51,7 +51,7 @@ impl Length {
     }
 
     /// `None` unless `from` is at least a second before `to`. Like the timeline, it ignores fractions.
-    pub(crate) fn between(state: &State, from: Micros, to: Micros) -> Option<Self> {
+    pub fn between(state: &State, from: Micros, to: Micros) -> Option<Self> {
         let secs = to.secs() - from.secs();
         if secs < 1 || is_only_a_day(state, from) || is_only_a_day(state, to) {
             return None;

@@ -25,7 +25,7 @@ const COMMON_WORDS: &[&str] = &[
     "until", "was", "were", "when", "which", "while", "with",
 ];
 
-pub(crate) struct RelatedEntry<'a> {
+pub struct RelatedEntry<'a> {
     pub entry: &'a TimelineEntry,
     pub score: usize,
 }
@@ -45,10 +45,7 @@ pub fn is_change(state: &State, entry: &TimelineEntry) -> bool {
 
 /// The entries that have more in common with the hypothesis and the impact than with the
 /// hypotheses that were ruled out, nearest to the onset first.
-pub(crate) fn related_entries<'a>(
-    state: &'a State,
-    hypothesis: &Hypothesis,
-) -> Vec<RelatedEntry<'a>> {
+pub fn related_entries<'a>(state: &'a State, hypothesis: &Hypothesis) -> Vec<RelatedEntry<'a>> {
     let start = incident_start(state);
     let mut entries: Vec<&TimelineEntry> =
         state.timeline_entries().filter(|entry| !state.is_retracted(entry.id)).collect();
@@ -79,7 +76,7 @@ pub(crate) fn related_entries<'a>(
 }
 
 /// Whether two texts have enough words in common to describe the same event.
-pub(crate) fn are_alike(one: &str, other: &str) -> bool {
+pub fn are_alike(one: &str, other: &str) -> bool {
     let terms = list_terms(one, &[]);
     one == other || list_terms(other, &[]).iter().filter(|term| terms.contains(term)).count() > 1
 }

@@ -45,7 +45,7 @@ impl State {
         self.find_period_choice().map(|choice| choice.periods.clone()).unwrap_or_default()
     }
 
-    pub(crate) fn find_period_choice(&self) -> Option<&PeriodChoice> {
+    pub fn find_period_choice(&self) -> Option<&PeriodChoice> {
         self.timeline.period_choice.as_ref().filter(|choice| !self.has_lapsed(&choice.stamp))
     }
 

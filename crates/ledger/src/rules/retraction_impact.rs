@@ -52,13 +52,13 @@ pub struct RetractedDependency {
 
 /// Maps each active claim to its unacknowledged retracted dependencies.
 #[derive(Default)]
-pub(crate) struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
+pub struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
 
 impl RetractionImpact {
     /// Follows citations, and what was linked to hypotheses, backwards from every retracted claim.
     /// The traversal stops at claims that are themselves retracted, are settled, or were reaffirmed
     /// despite that retraction.
-    pub(crate) fn of(state: &State) -> Self {
+    pub fn of(state: &State) -> Self {
         if state.fallen.is_empty() {
             return Self(BTreeMap::new());
         }
@@ -101,23 +101,23 @@ impl RetractionImpact {
 
     /// Iterates over the affected claims in ID order. Calculations pass a retraction on, but are
     /// not claims.
-    pub(crate) fn affected(&self) -> impl Iterator<Item = AnyId> {
+    pub fn affected(&self) -> impl Iterator<Item = AnyId> {
         self.0.keys().copied().filter(|id| !matches!(id, AnyId::EvidenceId(_)))
     }
 
     /// Returns the retracted dependencies of an item.
-    pub(crate) fn for_item(&self, id: AnyId) -> Option<RetractionWarning> {
+    pub fn for_item(&self, id: AnyId) -> Option<RetractionWarning> {
         self.0.get(&id).cloned()
     }
 
     /// Lists the affected claims in ID order.
-    pub(crate) fn all(&self) -> Vec<AnyId> {
+    pub fn all(&self) -> Vec<AnyId> {
         self.affected().collect()
     }
 
     /// Returns the retracted dependencies of a text that has no ID. A text that names a pending
     /// action calls for it, and so shares its warning.
-    pub(crate) fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<RetractionWarning> {
+    pub fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<RetractionWarning> {
         let mut supports = supporting_ids(cites);
         let is_flagged_and_pending = |id: &AnyId| {
             self.0.contains_key(id) && pending_actions(state).any(|action| *id == action.id.into())
@@ -148,7 +148,7 @@ impl RetractionImpact {
     }
 
     /// Lists the claims affected by the retraction of `claim`.
-    pub(crate) fn affected_by(&self, claim: AnyId) -> Vec<AnyId> {
+    pub fn affected_by(&self, claim: AnyId) -> Vec<AnyId> {
         let has_claim =
             |warning: &RetractionWarning| warning.falls.iter().any(|it| it.claim == claim);
         self.affected().filter(|id| self.0.get(id).is_some_and(has_claim)).collect()
@@ -199,7 +199,7 @@ fn is_settled(state: &State, citing: AnyId, cited: AnyId) -> bool {
 
 /// Whether the item is a hypothesis that is no longer a possible cause. One that only repeated a
 /// retracted finding, or that a merge absorbed, passes a retraction on, but needs no review itself.
-pub(crate) fn needs_no_review(state: &State, id: AnyId) -> bool {
+pub fn needs_no_review(state: &State, id: AnyId) -> bool {
     let AnyId::HypothesisId(id) = id else { return false };
     !state.is_first_edition()
         && state.hypotheses.get(&id).is_some_and(|found| {
@@ -241,7 +241,7 @@ fn depends_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
 }
 
 /// The items that `id` rests on directly.
-pub(crate) fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
+pub fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
     let mut supports = supporting_ids(&cites(state, id));
     if let AnyId::HypothesisId(id) = id
         && let Some(hypothesis) = state.hypotheses.get(&id)

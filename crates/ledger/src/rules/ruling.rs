@@ -69,7 +69,7 @@ impl SupportConflict<'_> {
     }
 
     /// A heading for a place that quotes both sides beneath it.
-    pub(crate) fn describe_in_general(&self) -> String {
+    pub fn describe_in_general(&self) -> String {
         format!("a hypothesis that was {} has support", self.dismissal.kind.label())
     }
 

@@ -23,8 +23,9 @@
 
 mod later;
 
+pub use later::describe_later_events;
+
 pub use later::check_live_summary;
-pub(crate) use later::describe_later_events;
 
 use crate::id::AnyId;
 use crate::model::event::Cite;
@@ -51,14 +52,14 @@ pub struct StaleSummary {
 
 /// The purpose of a text. Only a plan is overtaken by being carried out.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Purpose {
+pub enum Purpose {
     Report,
     Plan,
 }
 
 /// Something that happened to an item which a text rests on.
 #[derive(PartialEq, Eq)]
-pub(crate) struct Invalidation<'a> {
+pub struct Invalidation<'a> {
     pub item: AnyId,
     /// Completes "H-2 was …".
     verb: &'static str,
@@ -71,7 +72,7 @@ impl Invalidation<'_> {
         format!("{} was {}", self.item, self.verb)
     }
 
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         format!("{} on {} UTC.", self.state_fact(), self.stamp.at.short())
     }
 }
@@ -100,7 +101,7 @@ pub fn check_action(state: &State, action: &Action) -> Option<String> {
 }
 
 /// Like [`check_action`], for callers that check several actions against one `impact`.
-pub(crate) fn check_pending_action(
+pub fn check_pending_action(
     state: &State,
     impact: &RetractionImpact,
     action: &Action,
@@ -118,7 +119,7 @@ fn join_warnings(invalidations: &[Invalidation<'_>], retracted: Option<String>) 
 
 /// A warning about the retracted claims that a text depends on. A claim that the text cites
 /// directly is left out if it was already retracted when the text was written.
-pub(crate) fn describe_retractions(
+pub fn describe_retractions(
     state: &State,
     impact: &RetractionImpact,
     written: &AuthoredText,
@@ -133,7 +134,7 @@ pub(crate) fn describe_retractions(
 }
 
 /// What happened to the cited items after the text was written, apart from retractions.
-pub(crate) fn list_invalidations<'a>(
+pub fn list_invalidations<'a>(
     state: &'a State,
     written: &AuthoredText,
     purpose: Purpose,
@@ -153,10 +154,7 @@ pub(crate) fn list_invalidations<'a>(
 }
 
 /// What happened to the basis of a pending action since someone last vouched for it.
-pub(crate) fn list_action_invalidations<'a>(
-    state: &'a State,
-    action: &Action,
-) -> Vec<Invalidation<'a>> {
+pub fn list_action_invalidations<'a>(state: &'a State, action: &Action) -> Vec<Invalidation<'a>> {
     let id = AnyId::from(action.id);
     let edits = state.edits.get(&id).into_iter().flatten().map(|(stamp, _)| stamp.seq);
     let affirmations = state.affirmed.get(&id).into_iter().flatten();
@@ -226,7 +224,7 @@ fn list_cited_invalidations<'a>(
 }
 
 /// How a hypothesis left the competition for the cause, unless it was retracted.
-pub(crate) fn find_elimination<'a>(
+pub fn find_elimination<'a>(
     state: &'a State,
     hypothesis: &'a Hypothesis,
 ) -> Option<Invalidation<'a>> {

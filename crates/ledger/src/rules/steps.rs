@@ -56,7 +56,7 @@ impl State {
     }
 
     /// The unretracted findings about the incident's impact, oldest first.
-    pub(crate) fn list_impact_findings(&self) -> impl Iterator<Item = &Finding> {
+    pub fn list_impact_findings(&self) -> impl Iterator<Item = &Finding> {
         self.findings
             .values()
             .map(AsRef::as_ref)

@@ -42,7 +42,7 @@ pub enum Delivery {
 #[derive(Clone, Debug)]
 pub struct Sourcing {
     /// Whether the item is itself the supplied evidence.
-    pub(crate) is_direct: bool,
+    pub is_direct: bool,
     /// Never empty.
     supplies: Vec<Supply>,
 }
@@ -191,7 +191,7 @@ impl State {
     /// The sourcing to show beside a citation. A finding has one only if an agent supplied some of
     /// its evidence. People upload dumps and logs all the time, so marking every such finding would
     /// bury the warning about agents.
-    pub(crate) fn find_notable_sourcing(&self, id: AnyId, names: &Names) -> Option<Sourcing> {
+    pub fn find_notable_sourcing(&self, id: AnyId, names: &Names) -> Option<Sourcing> {
         let sourcing = self.find_sourcing(id, names);
         sourcing.filter(|sourcing| matches!(id, AnyId::EvidenceId(_)) || sourcing.is_by_agent())
     }

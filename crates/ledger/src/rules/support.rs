@@ -24,7 +24,7 @@ pub fn explanations(state: &State) -> Vec<&Hypothesis> {
 }
 
 /// The unretracted evidence that `cites` lead to, directly or through findings, nearest first.
-pub(crate) fn evidence_behind(state: &State, cites: &[Cite]) -> Vec<EvidenceId> {
+pub fn evidence_behind(state: &State, cites: &[Cite]) -> Vec<EvidenceId> {
     let (mut queue, mut found) = (cites.to_vec(), Vec::new());
     for index in 0..MAX_CITATIONS {
         let Some(&Cite { id, how, .. }) = queue.get(index) else { break };
@@ -41,7 +41,7 @@ pub(crate) fn evidence_behind(state: &State, cites: &[Cite]) -> Vec<EvidenceId> 
 }
 
 /// What a hypothesis cites, then the evidence of the tests that it survived, its steps and findings.
-pub(crate) fn supporting_evidence(state: &State, hypothesis: &Hypothesis) -> Vec<EvidenceId> {
+pub fn supporting_evidence(state: &State, hypothesis: &Hypothesis) -> Vec<EvidenceId> {
     let mut found = evidence_behind(state, &hypothesis.cites);
     for test in hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks) {
         if evaluate_test(state, test) == TestOutcome::NotSeen {
@@ -100,10 +100,7 @@ pub(crate) fn list_linked_support(state: &State, hypothesis: &Hypothesis) -> Vec
 
 /// The unretracted findings that a hypothesis cites or that were linked to it. A finding that
 /// merely cites the same evidence is left out, because it may draw another conclusion.
-pub(crate) fn supporting_findings<'a>(
-    state: &'a State,
-    hypothesis: &Hypothesis,
-) -> Vec<&'a Finding> {
+pub fn supporting_findings<'a>(state: &'a State, hypothesis: &Hypothesis) -> Vec<&'a Finding> {
     let cited = hypothesis.cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id);
     let mut found: Vec<&Finding> = Vec::new();
     for id in cited.chain(list_linked_support(state, hypothesis)) {

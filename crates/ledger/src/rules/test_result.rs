@@ -41,11 +41,11 @@ pub struct TestCount {
     pub passed: usize,
     /// Consistent with earlier evidence.
     pub consistent: usize,
-    pub(crate) failed: usize,
+    pub failed: usize,
     /// With a result that decides nothing.
-    pub(crate) inconclusive: usize,
+    pub inconclusive: usize,
     /// Without a result.
-    pub(crate) untested: usize,
+    pub untested: usize,
     pub total: usize,
     /// The supporting findings, which are not tests.
     pub findings: usize,
@@ -55,7 +55,7 @@ pub struct TestCount {
 
 impl TestCount {
     /// The words for a screen, where the status beside them already says that the evidence fits.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         if self.fits_untested() { "Has not passed a test".to_owned() } else { self.to_string() }
     }
 
@@ -98,7 +98,7 @@ pub fn test_result(state: &State, hypothesis: &Hypothesis, test: &RefuterTest) -
 }
 
 /// A repeated test counts with its best result, or else its latest.
-pub(crate) fn choose_result<'a>(
+pub fn choose_result<'a>(
     state: &State,
     hypothesis: &Hypothesis,
     test: &'a Refuter,

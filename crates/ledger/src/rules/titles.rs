@@ -16,7 +16,7 @@ use crate::text::{escape_markdown, headline, skip_cited_lines};
 const MAX_TITLE_CHARS: usize = 100;
 
 /// The words of a step.
-pub(crate) struct StepText {
+pub struct StepText {
     /// Markdown.
     pub text: String,
     pub finding: Option<FindingId>,
@@ -24,7 +24,7 @@ pub(crate) struct StepText {
 
 impl StepText {
     /// `None` if its finding was retracted.
-    pub(crate) fn of(state: &State, step: &Step) -> Option<Self> {
+    pub fn of(state: &State, step: &Step) -> Option<Self> {
         if step.is_retracted(state) {
             return None;
         }
@@ -40,7 +40,7 @@ impl StepText {
 }
 
 /// What a hypothesis claims, whole.
-pub(crate) struct Statement {
+pub struct Statement {
     /// Markdown: a person's conclusion, title or text, or else the words of a step.
     pub cause: String,
     /// The finding whose words `cause` repeats.
@@ -48,7 +48,7 @@ pub(crate) struct Statement {
 }
 
 impl Statement {
-    pub(crate) fn of(state: &State, hypothesis: &Hypothesis) -> Self {
+    pub fn of(state: &State, hypothesis: &Hypothesis) -> Self {
         if state.find_conclusion(hypothesis.id).is_some() {
             return Self { cause: hypothesis.text.clone(), finding: None };
         }
@@ -82,7 +82,7 @@ fn still_says(state: &State, finding: FindingId, text: &str) -> bool {
 }
 
 /// Whether nobody has typed the text of the hypothesis. The finding may have been amended since.
-pub(crate) fn is_copy_of_finding(state: &State, hypothesis: &Hypothesis) -> bool {
+pub fn is_copy_of_finding(state: &State, hypothesis: &Hypothesis) -> bool {
     find_original(state, hypothesis).is_some()
 }
 
@@ -109,7 +109,7 @@ pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
 
 /// The title that a person gave the report, or else that of its first conclusion. It may name a
 /// cause, so it lapses when the last conclusion falls.
-pub(crate) fn find_report_title(state: &State) -> Option<&str> {
+pub fn find_report_title(state: &State) -> Option<&str> {
     let mut concluded = root_causes(state);
     concluded.retain(|cause| state.find_conclusion(cause.id).is_some());
     let given = state
@@ -138,7 +138,7 @@ pub fn explanation_title(state: &State, hypothesis: &Hypothesis) -> String {
 }
 
 /// The title of an item, or else the start of its `text`.
-pub(crate) fn short_title(state: &State, id: AnyId, text: &str) -> String {
+pub fn short_title(state: &State, id: AnyId, text: &str) -> String {
     if let Some(title) = state.title(id) {
         return title.to_owned();
     }

@@ -70,7 +70,7 @@ impl VerdictSentence {
 
     /// For a place that has just named the metric.
     #[must_use]
-    pub(crate) fn without_name(self) -> Self {
+    pub fn without_name(self) -> Self {
         Self { movement: self.movement.map(|movement| Movement { name: None, ..movement }), ..self }
     }
 

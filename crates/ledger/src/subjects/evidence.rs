@@ -1,5 +1,12 @@
 //! Query runs and other evidence, with the watch and the traps.
 
+pub(crate) mod choices;
+pub mod commands;
+pub(crate) mod pins;
+pub(crate) mod queries;
+pub(crate) mod trap;
+pub(crate) mod watch;
+
 use self::watch::MAX_WATCH_READINGS;
 use crate::id::{AnyId, EvidenceId, QuestionId, RetractionId, StreamKey};
 use crate::model::calculations::list_inputs;
@@ -19,13 +26,6 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-pub(crate) mod choices;
-pub mod commands;
-pub(crate) mod pins;
-pub(crate) mod queries;
-pub(crate) mod trap;
-pub(crate) mod watch;
 
 /// The units that a person can choose for a result, with their labels.
 pub const UNITS: [(&str, &str); 8] = [
@@ -447,7 +447,7 @@ impl State {
 
     /// Gives a headline of a result the unit of its chart. Only the headline of series quotes the
     /// charted values.
-    pub(crate) fn apply_unit(&self, id: EvidenceId, mut headline: Headline) -> Headline {
+    pub fn apply_unit(&self, id: EvidenceId, mut headline: Headline) -> Headline {
         let summary = self.evidence.get(&id).and_then(|record| record.summary());
         if summary.is_some_and(|summary| summary.series > 0)
             && let Some(unit) = self.find_unit(id)
@@ -542,7 +542,7 @@ impl EvidenceEvent {
         }
     }
 
-    pub(crate) fn describe(&self, _wording: &Wording<'_>) -> Option<Row> {
+    pub fn describe(&self, _wording: &Wording<'_>) -> Option<Row> {
         match self {
             Self::QueryEnded { evidence, why, .. } => {
                 item_row(*evidence, "ended without an answer", why)

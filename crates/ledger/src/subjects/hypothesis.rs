@@ -1,5 +1,17 @@
 //! Hypotheses, with their tests, predictions and contradictions.
 
+pub mod commands;
+pub(crate) mod conclusion;
+pub(crate) mod contradiction;
+pub(crate) mod finding_links;
+pub(crate) mod merge;
+pub(crate) mod merging;
+pub(crate) mod prediction;
+pub(crate) mod proposals;
+pub(crate) mod reopening;
+pub(crate) mod revision;
+pub(crate) mod steps;
+
 use crate::id::{
     ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
     PredictionId, QuestionId, StreamKey,
@@ -17,18 +29,6 @@ use crate::replay::apply::{Touched, ensure_new, get_mut, not_found, sign_text};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-
-pub mod commands;
-pub(crate) mod conclusion;
-pub(crate) mod contradiction;
-pub(crate) mod finding_links;
-pub(crate) mod merge;
-pub(crate) mod merging;
-pub(crate) mod prediction;
-pub(crate) mod proposals;
-pub(crate) mod reopening;
-pub(crate) mod revision;
-pub(crate) mod steps;
 
 // What people call the fields that both a refusal and the history name.
 const STEPS: &str = "list of steps";
@@ -213,9 +213,9 @@ pub struct Hypothesis {
     pub rated: BTreeMap<EvidenceId, BTreeSet<ActorId>>,
     /// Oldest first, without those of the hypotheses that it absorbed.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) links: Vec<Link>,
+    pub links: Vec<Link>,
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) steps: Option<Arc<WrittenSteps>>,
+    pub steps: Option<Arc<WrittenSteps>>,
     /// The latest dispute of whatever dismissed it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) reopening: Option<Arc<AuthoredText>>,
@@ -224,7 +224,7 @@ pub struct Hypothesis {
     pub contribution: Option<Arc<AuthoredText>>,
     /// The hypothesis that replaces it.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) superseded: Option<Successor>,
+    pub superseded: Option<Successor>,
     /// The hypothesis that it was merged into.
     #[serde(default, skip_serializing_if = "is_default")]
     pub merged: Option<Successor>,
@@ -250,7 +250,7 @@ pub enum Bearing {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Link {
+pub struct Link {
     pub finding: FindingId,
     pub bearing: Bearing,
     pub stamp: Stamp,
@@ -258,7 +258,7 @@ pub(crate) struct Link {
 
 /// How a hypothesis explains the incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct WrittenSteps {
+pub struct WrittenSteps {
     pub stamp: Stamp,
     /// Never empty.
     pub steps: Vec<Step>,
@@ -275,7 +275,7 @@ pub struct Successor {
 
 impl Hypothesis {
     /// The rival that was named when it was marked as the cause, if one was.
-    pub(crate) fn find_rival(&self) -> Option<HypothesisId> {
+    pub fn find_rival(&self) -> Option<HypothesisId> {
         self.cause.as_ref().map(|(_, rival)| *rival).filter(|rival| *rival != self.id)
     }
 }

@@ -1,5 +1,11 @@
 //! The post-mortem and its follow-ups.
 
+pub mod commands;
+pub(crate) mod editor;
+pub mod fields;
+
+pub use fields::ReportField;
+
 use crate::id::{ActorId, AnyId, FollowUpId};
 use crate::model::authoring::{Outline, SectionEdits, SectionKey, Stamped, Suggestion};
 use crate::model::event::{Cite, Part, Profile, heading};
@@ -12,12 +18,6 @@ use crate::replay::apply::{Touched, ensure_new, get_mut, sign_text};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-
-pub mod commands;
-pub(crate) mod editor;
-pub(crate) mod fields;
-
-pub use fields::ReportField;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ReportEvent {
@@ -193,7 +193,7 @@ pub struct ReportFacts {
     pub(crate) reviewers: Vec<Stamped<ActorId>>,
     /// Those of the version that is published next, in document order.
     #[serde(skip_serializing_if = "is_default")]
-    pub(crate) appendices: Option<Vec<Appendix>>,
+    pub appendices: Option<Vec<Appendix>>,
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) edition: Option<u32>,
     /// Marks a copy of the state from which a version is rebuilt without the editor.

@@ -25,7 +25,7 @@ const SUPERSCRIPT_DIGITS: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
 /// The number of each footnote of a report, by its label in lower case.
 #[derive(Default)]
-pub(crate) struct Footnotes(BTreeMap<String, usize>);
+pub struct Footnotes(BTreeMap<String, usize>);
 
 impl Footnotes {
     /// A label that is a number keeps it, and the other labels get the numbers above those.
@@ -60,7 +60,7 @@ impl Footnotes {
     }
 }
 
-pub(crate) struct Converted {
+pub struct Converted {
     pub text: String,
     /// The addresses of the images that a report cannot show, because they are no evidence.
     pub missing_images: Vec<String>,
@@ -68,7 +68,7 @@ pub(crate) struct Converted {
 
 /// Joins wrapped lines, and rewrites `<br>`, task lists, footnotes and missing images. Everything else
 /// stays as it was typed.
-pub(crate) fn convert_document(source: &str, footnotes: &Footnotes) -> Converted {
+pub fn convert_document(source: &str, footnotes: &Footnotes) -> Converted {
     let prepared = Prepared::for_document(source);
     let mut converter = Converter {
         source: &prepared.source,

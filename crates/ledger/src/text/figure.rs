@@ -53,7 +53,7 @@ pub struct Figure {
     pub added_marks: Vec<LabelledTime>,
     pub is_key_chart: bool,
     /// Why an option could not be read, as may happen after a redaction.
-    pub(crate) problem: Option<String>,
+    pub problem: Option<String>,
 }
 
 /// A time of the record that a chart can mark.
@@ -92,7 +92,7 @@ pub struct FoundFigure {
     pub range: Range<usize>,
     pub figure: Figure,
     /// The first offset after it at which the text can be divided without breaking its markup.
-    pub(crate) next_break: usize,
+    pub next_break: usize,
 }
 
 impl Figure {

@@ -34,7 +34,7 @@ pub fn to_inline_html(source: &str, resolver: &dyn Resolver) -> String {
     write_html(&flatten(tokenize(source)), resolver).into_string()
 }
 
-pub(crate) fn write_html(tokens: &[Token], resolver: &dyn Resolver) -> Html {
+pub fn write_html(tokens: &[Token], resolver: &dyn Resolver) -> Html {
     let mut out = Html::default();
     for token in tokens {
         out += match token {

@@ -12,7 +12,7 @@ pub fn to_markdown(source: &str, resolver: &dyn Resolver) -> String {
 }
 
 /// Writes Markdown that parses back to `tokens`.
-pub(crate) fn to_source(tokens: &[Token]) -> String {
+pub fn to_source(tokens: &[Token]) -> String {
     write_tokens(tokens, &Verbatim, LINE_SEPARATOR)
 }
 
@@ -28,7 +28,7 @@ impl Resolver for Verbatim {
     }
 }
 
-pub(crate) fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> String {
+pub fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> String {
     write_tokens(tokens, resolver, "<br>")
 }
 
@@ -93,7 +93,7 @@ fn escape_inline(text: &str) -> String {
     out
 }
 
-pub(crate) fn code_span(code: &str) -> String {
+pub fn code_span(code: &str) -> String {
     if code.is_empty() {
         return String::new();
     }
@@ -102,13 +102,13 @@ pub(crate) fn code_span(code: &str) -> String {
     format!("{fence}{padding}{}{padding}{fence}", code.replace(['\n', '\r'], " "))
 }
 
-pub(crate) fn code_block(language: &str, code: &str) -> String {
+pub fn code_block(language: &str, code: &str) -> String {
     let fence = fence_for(code, 3);
     format!("{fence}{language}\n{}\n{fence}", code.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
 /// The names of `columns` are plain text. The cells are Markdown on one line, with pipes escaped.
-pub(crate) fn markdown_table(
+pub fn markdown_table(
     columns: &[impl AsRef<str>],
     rows: impl Iterator<Item = Vec<String>>,
 ) -> String {

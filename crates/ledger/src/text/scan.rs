@@ -5,7 +5,7 @@ use super::tokens::{Element, Token};
 use crate::id::AnyId;
 
 /// Appends the tokens of `text` to `out`.
-pub(crate) fn scan(text: &str, out: &mut Vec<Token>) {
+pub fn scan(text: &str, out: &mut Vec<Token>) {
     let mut plain = String::new();
     let mut rest = text;
     while let Some(letter) = rest.chars().next() {

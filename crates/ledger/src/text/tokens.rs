@@ -7,7 +7,7 @@ use pulldown_cmark::{Alignment, CodeBlockKind, Event, OffsetIter, Options, Parse
 use std::ops::Range;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Token {
+pub enum Token {
     Start(Element),
     End(Element),
     Text(String),
@@ -32,7 +32,7 @@ pub(crate) enum Token {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Element {
+pub enum Element {
     Paragraph,
     /// User headings have two levels, which fit below the headings of any page or export.
     Heading {
@@ -59,7 +59,7 @@ pub(crate) enum Element {
 }
 
 impl Element {
-    pub(crate) fn is_inline(&self) -> bool {
+    pub fn is_inline(&self) -> bool {
         matches!(self, Self::Emphasis | Self::Strong | Self::Strikethrough | Self::Link(_))
     }
 }
@@ -89,7 +89,7 @@ pub(crate) fn is_plain(source: &str) -> bool {
         && !source.contains(LINE_SEPARATOR)
 }
 
-pub(crate) fn tokenize(source: &str) -> Vec<Token> {
+pub fn tokenize(source: &str) -> Vec<Token> {
     if is_plain(source) {
         let mut tokens = vec![Token::Start(Element::Paragraph)];
         scan(source.trim_end(), &mut tokens);
@@ -414,7 +414,7 @@ fn code_block(kind: &CodeBlockKind<'_>, code: &str) -> Token {
 }
 
 /// Replaces blocks with line breaks, for list rows, captions and table cells.
-pub(crate) fn flatten(tokens: Vec<Token>) -> Vec<Token> {
+pub fn flatten(tokens: Vec<Token>) -> Vec<Token> {
     let mut out = Vec::with_capacity(tokens.len());
     let mut marker = String::new();
     let mut separator = None;
@@ -445,7 +445,7 @@ pub(crate) fn flatten(tokens: Vec<Token>) -> Vec<Token> {
 }
 
 /// Tokenizes `source` without blocks or line breaks.
-pub(crate) fn tokenize_line(source: &str) -> Vec<Token> {
+pub fn tokenize_line(source: &str) -> Vec<Token> {
     let join = |token| if token == Token::LineBreak { Token::Text(" ".into()) } else { token };
     flatten(tokenize(source)).into_iter().map(join).collect()
 }

@@ -5,10 +5,10 @@ use evidence::reading::Outcome;
 use ledger::id::EvidenceId;
 use ledger::model::command::{Command, EvidenceCommand, HypothesisCommand, RetractionCommand};
 use ledger::model::refusal::RefusalKind;
-use ledger::post_mortem::{findings_file, lint};
 use ledger::rules::{Absence, HypothesisState, absence_of, absence_of_finding, state_of};
-use ledger::view::evidence::evidence_page;
-use ledger::view::parts::ResultKind;
+use report::{findings_file, lint};
+use views::evidence::evidence_page;
+use views::parts::ResultKind;
 
 const ERRORS: &str = r#"increase(broker_errors_total{broker="A"}[5m])"#;
 
@@ -200,8 +200,7 @@ fn documents_say_what_the_other_query_found() {
         fixture.run_past_query(ERRORS, 9, is_control.then_some(zero), outcome);
         fixture.execute(&person("max"), record("There were no errors.", vec![zero]));
         let file = findings_file(&fixture.state, &"metrics".into()).expect("the stream exists");
-        let points: Vec<String> =
-            lint(&fixture.state).iter().map(ledger::post_mortem::Lint::message).collect();
+        let points: Vec<String> = lint(&fixture.state).iter().map(report::Lint::message).collect();
         format!("{file:?} {points:?}")
     };
     let unplanned = cite_zero(false, Outcome::Value);

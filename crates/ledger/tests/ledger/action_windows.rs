@@ -12,9 +12,9 @@ use ledger::model::event::{
     Direction, Effect, Measurement, Occurred, Precision, Profile, StatedOutcome, TimelineEntryKind,
 };
 use ledger::model::refusal::Refusal;
-use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::rules::action_status::judge_action;
 use ledger::rules::{describe_change, effect_windows, lookback_secs};
+use report::{NumberPoints, build_report};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -14,9 +14,9 @@ use ledger::model::command::{
 use ledger::model::event::{ActionEvent, Direction, Effect, Measurement, Score};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::rules::{Unmeasured, Verdict, verdict_of};
-use ledger::view::action::{ActionPage, action_page};
-use ledger::view::chip::{ItemStatus, chip};
 use std::collections::BTreeMap;
+use views::action::{ActionPage, action_page};
+use views::chip::{ItemStatus, chip};
 
 const A1: ActionId = ActionId(1);
 

@@ -9,7 +9,7 @@ use ledger::model::command::{
 };
 use ledger::model::event::{Direction, Effect, Measurement, Pin, StatedOutcome};
 use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
-use ledger::view::chip::{ItemStatus, chip};
+use views::chip::{ItemStatus, chip};
 
 const ROLLBACK: ActionId = ActionId(1);
 

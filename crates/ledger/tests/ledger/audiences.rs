@@ -9,10 +9,11 @@ use ledger::model::command::{
     ReportField, RetractionCommand,
 };
 use ledger::model::event::{IncidentState, Part, Profile};
-use ledger::post_mortem::published::restore_customer_text;
-use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, brief_with_names, build, draft_for_customers,
-    findings_file, markdown,
+use ledger::model::publication::Appendix;
+use report::published::restore_customer_text;
+use report::{
+    Charts, Document, ExportOptions, brief_with_names, build, draft_for_customers, findings_file,
+    markdown,
 };
 
 /// E-1 supports F-1, nothing cites E-2, and H-1 has an unanswered test.

@@ -6,7 +6,7 @@ use ledger::model::authoring::{ReportEdit, SuggestedChange};
 use ledger::model::command::Command;
 use ledger::model::event::{Profile, Role};
 use ledger::model::refusal::RefusalKind;
-use ledger::post_mortem::{NumberPoints, build_report};
+use report::{NumberPoints, build_report};
 
 fn agent() -> Actor {
     Actor { nature: ActorKind::Agent, ..by_link("scout", Role::Coordinator) }

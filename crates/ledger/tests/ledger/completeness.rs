@@ -6,9 +6,10 @@ use ledger::model::command::{
     Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand, RetractionCommand,
 };
 use ledger::model::event::Profile;
-use ledger::post_mortem::{Appendix, NumberPoints, build_report};
+use ledger::model::publication::Appendix;
 use ledger::rules::steps::{Step, StepRole};
 use proptest::prelude::*;
+use report::{NumberPoints, build_report};
 
 /// Many texts made of these words contain the words of another one in order.
 const WORDS: [&str; 4] = ["no", "orders", "were", "lost"];

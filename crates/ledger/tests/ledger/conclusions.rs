@@ -8,13 +8,13 @@ use ledger::model::command::{
     NoteCommand, RetractionCommand,
 };
 use ledger::model::event::Profile;
-use ledger::post_mortem::report::{Content, Report};
-use ledger::post_mortem::{Lint, NumberPoints, build_report, lint};
 use ledger::rules::drafts::{draft_conclusion, draft_summary};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{find_retraction_warning, may_be_mitigated, root_cause};
-use ledger::view::chat::chat_copy;
-use ledger::view::wall::build_wall;
+use report::model::{Content, Report};
+use report::{Lint, NumberPoints, build_report, lint};
+use views::chat::chat_copy;
+use views::wall::build_wall;
 
 const H1: HypothesisId = HypothesisId(1);
 const CONCLUSION: &str = "The release kept every record, so the cache dropped the prices";

@@ -7,7 +7,7 @@ use ledger::model::command::{
     Command, HypothesisCommand, NewRefuter, QuestionCommand, RetractionCommand,
 };
 use ledger::rules::{HypothesisState, state_of};
-use ledger::view::investigation::investigation_view;
+use views::investigation::investigation_view;
 
 const X1: ContradictionId = ContradictionId(1);
 
@@ -132,12 +132,8 @@ fn retracting_its_evidence_flags_an_explanation() {
         believed: String::new(),
     });
     fixture.execute(&person("max"), retract);
-    let page = ledger::view::contradiction::contradiction_page(
-        &fixture.state,
-        &names(),
-        &"carla".into(),
-        X1,
-    )
-    .expect("X-1");
+    let page =
+        views::contradiction::contradiction_page(&fixture.state, &names(), &"carla".into(), X1)
+            .expect("X-1");
     assert!(page.row.marked.is_some());
 }

@@ -7,8 +7,9 @@ use ledger::model::command::{
     Command, EvidenceCommand, HypothesisCommand, NewStream, RetractionCommand, TeamCommand,
 };
 use ledger::model::event::{Material, Profile};
-use ledger::post_mortem::{Appendix, NumberPoints, build_report, findings_file};
+use ledger::model::publication::Appendix;
 use ledger::rules::corroboration_of;
+use report::{NumberPoints, build_report, findings_file};
 
 fn add_statement(fixture: &mut Fixture, stream: &str) -> EvidenceId {
     let material =

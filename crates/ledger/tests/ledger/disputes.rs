@@ -8,13 +8,13 @@ use ledger::model::command::{
     RetractionCommand,
 };
 use ledger::model::event::{Amendment, Profile};
-use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::rules::drafts::draft_summary;
 use ledger::rules::find_retraction_warning;
 use ledger::rules::steps::{Step, StepRole};
-use ledger::view::cautions::Cautions;
-use ledger::view::chat::chat_copy;
-use ledger::view::inbox::{Kind, list_messages};
+use report::{NumberPoints, build_report};
+use views::cautions::Cautions;
+use views::chat::chat_copy;
+use views::inbox::{Kind, list_messages};
 
 const F1: FindingId = FindingId(1);
 const H1: HypothesisId = HypothesisId(1);

@@ -11,12 +11,13 @@ use ledger::model::command::{
     ReportField, SystemCommand, TimelineCommand,
 };
 use ledger::model::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
-use ledger::post_mortem::{
-    Appendix, Block, Charts, Document, ExportOptions, Lint, brief_with_names, build, diff,
-    for_profile, lint, markdown,
+use ledger::model::publication::Appendix;
+use report::{
+    Block, Charts, Document, ExportOptions, Lint, brief_with_names, build, diff, for_profile, lint,
+    markdown,
 };
-use ledger::view::note::note;
-use ledger::view::pass_summary::pass_draft;
+use views::note::note;
+use views::pass_summary::pass_draft;
 
 const F1: FindingId = FindingId(1);
 const U1: FollowUpId = FollowUpId(1);
@@ -186,7 +187,7 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
         }),
     );
     fixture.execute(&person("carla"), write(Part::Impact, "broker-1 stalls (F-1)."));
-    let draft = ledger::post_mortem::draft_for_customers(&fixture.state);
+    let draft = report::draft_for_customers(&fixture.state);
     let accept = ReportField::CustomerText.to_command(draft);
     fixture.execute(&person("carla"), accept);
     let customer = for_profile(document(&fixture), Profile::Customer, &fixture.state);

@@ -6,10 +6,10 @@ use crate::fixture::{Fixture, person};
 use ledger::model::command::{Command, NoteCommand};
 use ledger::model::event::{Event, Profile};
 use ledger::model::state::State;
-use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
 use ledger::replay::apply::fold;
 use ledger_format::decode;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
+use report::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
 use serde_json::Value;
 
 const MARKER: &str = "CONFIDENTIAL";

@@ -6,18 +6,18 @@ use ledger::model::event::{Event, QuestionEvent};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
 use ledger::replay::ratings::Ratings;
-use ledger::view::chat::chat_copy;
-use ledger::view::header::header;
-use ledger::view::hypothesis::hypotheses_page;
-use ledger::view::incident_row::incident_row;
-use ledger::view::investigation::investigation_view;
-use ledger::view::item::item_page;
-use ledger::view::matrix::matrix;
-use ledger::view::overview::build_overview;
-use ledger::view::stream::stream_page;
 use ledger_format::LedgerEvent;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
+use views::chat::chat_copy;
+use views::header::header;
+use views::hypothesis::hypotheses_page;
+use views::incident_row::incident_row;
+use views::investigation::investigation_view;
+use views::item::item_page;
+use views::matrix::matrix;
+use views::overview::build_overview;
+use views::stream::stream_page;
 
 fn entry(seq: u64, event: Content) -> Entry {
     let at = Micros::from_secs(1_789_045_200 + i64::try_from(seq % 1_000_000).expect("small"));

@@ -15,8 +15,8 @@ use ledger::replay::apply::{Content, Entry, fold};
 use ledger::replay::history::{ReplayLog, SNAPSHOT_EVERY, redaction_count, retracted_since};
 use ledger::replay::ratings::Ratings;
 use ledger::rules::HypothesisState;
-use ledger::view::changes::{Changes, changes};
 use proptest::prelude::*;
+use views::changes::{Changes, changes};
 
 fn history(entries: &[Entry]) -> ReplayLog {
     let mut history = ReplayLog::default();

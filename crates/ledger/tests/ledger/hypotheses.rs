@@ -9,11 +9,11 @@ use ledger::model::command::{
 };
 use ledger::model::event::{Observed, Relation};
 use ledger::model::refusal::{Refusal, RefusalKind};
-use ledger::post_mortem::{Lint, lint};
 use ledger::rules::{HypothesisState, leading_hypothesis, state_of};
-use ledger::view::chip::{ItemStatus, chip};
-use ledger::view::hypothesis::{NextQuestionReason, hypotheses_page};
-use ledger::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use report::{Lint, lint};
+use views::chip::{ItemStatus, chip};
+use views::hypothesis::{NextQuestionReason, hypotheses_page};
+use views::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);
@@ -419,7 +419,7 @@ fn retracting_a_hypothesis_flags_citing_paragraphs() {
             believed: String::new(),
         }),
     );
-    let page = ledger::view::note::paragraph_page(
+    let page = views::note::paragraph_page(
         &fixture.state,
         &names(),
         &"carla".into(),

@@ -8,9 +8,9 @@ use ledger::model::command::{
     QuestionCommand, RetractionCommand, TeamCommand,
 };
 use ledger::model::event::{IncidentState, Observed, Role};
-use ledger::view::inbox::{Kind, list_current, list_messages, list_tasks};
-use ledger::view::question_status::{find_status, list_verdicts};
-use ledger::view::wall::build_wall;
+use views::inbox::{Kind, list_current, list_messages, list_tasks};
+use views::question_status::{find_status, list_verdicts};
+use views::wall::build_wall;
 
 const A1: ActionId = ActionId(1);
 const H1: HypothesisId = HypothesisId(1);

@@ -10,9 +10,9 @@ use ledger::model::event::{
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, fold};
 use ledger::replay::ratings::{Ratings, without_rating};
-use ledger::view::matrix::{Matrix, Row, matrix};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
+use views::matrix::{Matrix, Row, matrix};
 
 const ROWS: u32 = 5;
 const COLUMNS: u32 = 6;

@@ -8,8 +8,8 @@ use ledger::model::command::{
 use ledger::model::event::StatedOutcome;
 use ledger::rules::drafts::{Drafts, draft_summary};
 use ledger::rules::steps::{Step, StepRole};
-use ledger::view::note_feed::NoteRow;
-use ledger::view::overview::{Overview, build_overview};
+use views::note_feed::NoteRow;
+use views::overview::{Overview, build_overview};
 
 fn overview(fixture: &Fixture, viewer: &str, limit: usize) -> Overview {
     build_overview(&fixture.state, &names(), &viewer.into(), limit)

@@ -16,7 +16,7 @@ use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::rules::needs_second_review;
 use ledger::subjects::team::joining::{Wanted, plan_joining};
-use ledger::view::inbox::{Kind, list_messages};
+use views::inbox::{Kind, list_messages};
 
 /// Agents are named after their owners, as in `carla-1`.
 fn owner_of(agent: &str) -> ActorId {

@@ -11,7 +11,7 @@ use ledger::model::command::{
 use ledger::model::event::{Event, HypothesisEvent, Observed, PredictedQuery, Score};
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::{HypothesisState, state_of};
-use ledger::view::hypothesis::hypotheses_page;
+use views::hypothesis::hypotheses_page;
 
 const P1: PredictionId = PredictionId(1);
 

@@ -7,8 +7,9 @@ use ledger::model::command::{
     ActionCommand, Command, HypothesisCommand, NoteCommand, ReportCommand, RetractionCommand,
 };
 use ledger::model::event::{Part, Profile};
-use ledger::post_mortem::report::Report;
-use ledger::post_mortem::{Appendix, NumberPoints, Place, UnmatchedNumbers, build_report};
+use ledger::model::publication::{Appendix, Place};
+use report::model::Report;
+use report::{NumberPoints, UnmatchedNumbers, build_report};
 
 /// F-1 rests on E-1 and E-2, and H-1 cites E-3. Nothing cites E-4.
 fn investigate() -> Fixture {

@@ -2,12 +2,12 @@
 
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::post_mortem::report::Report;
-use ledger::post_mortem::{ImageUrls, ReportExport, ReportMedia};
-use ledger::proof::{Proof, ProofRequest, Proofs};
 use pulldown_cmark::{Event, Options, Parser, Tag};
+use report::model::Report;
+use report::{ImageUrls, ReportExport, ReportMedia};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use views::proof::{Proof, ProofRequest, Proofs};
 
 const EXPORT: ReportExport<'static> = ReportExport::new("Ada", "00ff", true);
 const HOSTILE: &str = "<script>x</script>\n```\n# [a](https://a.example)";

@@ -9,13 +9,12 @@ use ledger::model::command::{
     NewRefuter, NoteCommand, ReportCommand, ReportField, RetractionCommand,
 };
 use ledger::model::event::{IncidentState, Observed, Part, Profile, StatedOutcome};
-use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
-use ledger::post_mortem::{
-    Appendix, CustomerStatus, NumberPoints, build_report, draft_for_customers,
-};
-use ledger::proof::ProofRequest;
+use ledger::model::publication::Appendix;
 use ledger::rules::drafts::draft_resolution;
 use ledger::rules::steps::{Step, StepRole};
+use report::model::{Content, Report, ReportStep, VerdictRow};
+use report::{CustomerStatus, NumberPoints, build_report, draft_for_customers};
+use views::proof::ProofRequest;
 
 const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);

@@ -14,12 +14,12 @@ use ledger::model::event::{
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, apply, fold};
-use ledger::view::finding::{finding_page, retraction_page};
-use ledger::view::note::paragraph_page;
-use ledger::view::parts::RetractionWarning;
-use ledger::view::timeline_entry::timeline_entry_page;
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
+use views::finding::{finding_page, retraction_page};
+use views::note::paragraph_page;
+use views::parts::RetractionWarning;
+use views::timeline_entry::timeline_entry_page;
 
 fn flags_of(state: &State, id: AnyId) -> Option<RetractionWarning> {
     let (names, who) = (names(), "carla".into());
@@ -87,7 +87,7 @@ fn page_separates_unsupported_from_partly_supported_claims() {
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     let page = retraction_page(&fixture.state, &names(), &"carla".into(), RetractionId(1))
         .expect("a page");
-    let ids = |dependents: &[ledger::view::finding::Dependent]| {
+    let ids = |dependents: &[views::finding::Dependent]| {
         dependents.iter().map(|item| item.id).collect::<Vec<_>>()
     };
     assert_eq!(

@@ -19,8 +19,8 @@ use ledger::model::refusal::RefusalKind;
 use ledger::rules::{
     HypothesisState, count_tests, leading_hypothesis, likely_duplicate, root_causes, state_of,
 };
-use ledger::timeline::{Axis, Lanes, items};
-use ledger::view::hypothesis_board::hypothesis_summaries;
+use views::hypothesis_board::hypothesis_summaries;
+use views::timeline_drawing::{Axis, Lanes, items};
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);

@@ -12,10 +12,10 @@ use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{
     HypothesisState, find_reopening, list_support_conflicts, ruled_out_at, state_of,
 };
-use ledger::view::claim_context::ClaimContext;
-use ledger::view::finding_uses::list_uses;
-use ledger::view::inbox::list_messages;
-use ledger::view::work::list_work;
+use views::claim_context::ClaimContext;
+use views::finding_uses::list_uses;
+use views::inbox::list_messages;
+use views::work::list_work;
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);

@@ -10,7 +10,7 @@ use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry};
 use ledger::rules::episodes::{AlertRule, History, SetAside};
 use ledger::subjects::alert::AlertEvent;
-use ledger::view::changes::changes;
+use views::changes::changes;
 
 const RULE: TimelineEntryId = TimelineEntryId(1);
 

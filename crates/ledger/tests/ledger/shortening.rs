@@ -5,10 +5,10 @@ use ledger::id::HypothesisId;
 use ledger::model::command::{ActionCommand, Command, HypothesisChange, HypothesisCommand};
 use ledger::rules::drafts::draft_summary;
 use ledger::text::{abridge, headline, one_line};
-use ledger::view::action_summary::action_summaries;
-use ledger::view::chat::chat_copy;
-use ledger::view::hypothesis_board::hypothesis_summaries;
 use proptest::prelude::*;
+use views::action_summary::action_summaries;
+use views::chat::chat_copy;
+use views::hypothesis_board::hypothesis_summaries;
 
 /// Plain words, between which stands anything that may end a clause or a sentence.
 fn sentences() -> impl Strategy<Value = String> {

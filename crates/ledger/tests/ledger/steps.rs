@@ -10,18 +10,17 @@ use ledger::model::command::{
 use ledger::model::event::{
     Milestone, Observed, Occurred, Precision, Profile, StatedOutcome, TimelineEntryKind,
 };
-use ledger::post_mortem::{
-    Appendix, Charts, ExportOptions, Lint, build, build_with_number_points, lint, markdown,
-};
+use ledger::model::publication::Appendix;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
-use ledger::view::header::header;
-use ledger::view::note_feed::{NoteRow, folded_text};
-use ledger::view::overview::build_overview;
-use ledger::view::steps::steps_view;
-use ledger::view::timeline::TimelineParams;
-use ledger::view::timeline_list::{timeline_strip, timeline_view};
-use ledger::view::wall::build_wall;
+use report::{Charts, ExportOptions, Lint, build, build_with_number_points, lint, markdown};
+use views::header::header;
+use views::note_feed::{NoteRow, folded_text};
+use views::overview::build_overview;
+use views::steps::steps_view;
+use views::timeline::TimelineParams;
+use views::timeline_list::{timeline_strip, timeline_view};
+use views::wall::build_wall;
 
 const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);

@@ -17,14 +17,14 @@ use ledger::model::event::{Material, Observed, QuestionEnd, Role, Score};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::State;
 use ledger::rules::state_of;
-use ledger::view::chat::chat_copy;
-use ledger::view::header::header;
-use ledger::view::note::note;
-use ledger::view::parts::{ResultDisplay, ResultKind, RetractionWarning};
-use ledger::view::stream::stream_page;
 use std::fmt::Write as _;
 use std::fs;
 use std::str::FromStr;
+use views::chat::chat_copy;
+use views::header::header;
+use views::note::note;
+use views::parts::{ResultDisplay, ResultKind, RetractionWarning};
+use views::stream::stream_page;
 
 /// 10 Sep 2026 00:00 UTC, the date of all stories.
 const DAY: Micros = Micros(1_788_998_400_000_000);

@@ -9,14 +9,14 @@ use ledger::model::command::{
     NoteCommand, QuestionCommand,
 };
 use ledger::model::event::Observed;
-use ledger::post_mortem::{Lint, brief_with_names, lint};
 use ledger::rules::drafts::{draft_root_cause_note, draft_summary};
 use ledger::rules::stale::{StaleSummary, check_action, check_summary};
 use ledger::rules::steps::{Step, StepRole};
-use ledger::view::chat::chat_copy;
-use ledger::view::hypothesis_board::hypothesis_summaries;
-use ledger::view::item_title::name_items;
-use ledger::view::note_feed::list_verdicts;
+use report::{Lint, brief_with_names, lint};
+use views::chat::chat_copy;
+use views::hypothesis_board::hypothesis_summaries;
+use views::item_title::name_items;
+use views::note_feed::list_verdicts;
 
 const H1: HypothesisId = HypothesisId(1);
 const A1: ActionId = ActionId(1);

@@ -6,9 +6,9 @@ use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::Names;
 use ledger::model::command::{Command, EvidenceCommand, IncidentCommand, NewStream, NoteCommand};
 use ledger::model::event::{BlobRef, Material, Profile};
-use ledger::model::publication::restore_edition;
-use ledger::post_mortem::report::Reference;
-use ledger::post_mortem::{Appendix, Doubt, NumberMark, NumberPoints, Place, build_report};
+use ledger::model::publication::{Appendix, Place, restore_edition};
+use report::model::Reference;
+use report::{Doubt, NumberMark, NumberPoints, build_report};
 
 const E1: EvidenceId = EvidenceId(1);
 

@@ -18,10 +18,10 @@ use ledger::model::event::{
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry, apply};
 use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
-use ledger::timeline::{Axis, Lanes, Links, Revision, items, layout, svg};
-use ledger::view::timeline::{Gap, TimelineParams, entries, timeline_page};
-use ledger::view::timeline_entry::timeline_entry_page;
-use ledger::view::timeline_list::{timeline_strip, timeline_view};
+use views::timeline::{Gap, TimelineParams, entries, timeline_page};
+use views::timeline_drawing::{Axis, Lanes, Links, Revision, items, layout, svg};
+use views::timeline_entry::timeline_entry_page;
+use views::timeline_list::{timeline_strip, timeline_view};
 
 #[test]
 fn the_recorded_axis_shows_every_version_of_an_entry() {

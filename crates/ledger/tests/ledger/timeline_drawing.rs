@@ -3,8 +3,8 @@
 use evidence::time::{Micros, Window, Zone};
 use ledger::id::{AnyId, TimelineEntryId};
 use ledger::model::event::Precision;
-use ledger::timeline::{Axis, Item, Kind, Links, Revision, extent, gaps, layout, svg};
 use proptest::prelude::*;
+use views::timeline_drawing::{Axis, Item, Kind, Links, Revision, extent, gaps, layout, svg};
 
 /// 10 Sep 2026 12:00:00 UTC.
 pub const NOON: Micros = Micros(1_789_041_600_000_000);

@@ -10,18 +10,18 @@ use ledger::model::command::{
     SystemCommand, TeamCommand,
 };
 use ledger::model::event::{Amendment, QuestionEnd, Role};
-use ledger::view::chat::chat_copy;
-use ledger::view::chip::{ItemStatus, chip};
-use ledger::view::evidence::{EvidenceBody, chart_title, evidence_page};
-use ledger::view::finding::{finding_page, retraction_page};
-use ledger::view::header::{Header, header};
-use ledger::view::incident_row::incident_row;
-use ledger::view::investigation::{InvestigationView, investigation_view};
-use ledger::view::item::item_page;
-use ledger::view::note::{Author, note};
-use ledger::view::parts::ResultKind;
-use ledger::view::question::{QuestionState, question_page};
-use ledger::view::stream::stream_page;
+use views::chat::chat_copy;
+use views::chip::{ItemStatus, chip};
+use views::evidence::{EvidenceBody, chart_title, evidence_page};
+use views::finding::{finding_page, retraction_page};
+use views::header::{Header, header};
+use views::incident_row::incident_row;
+use views::investigation::{InvestigationView, investigation_view};
+use views::item::item_page;
+use views::note::{Author, note};
+use views::parts::ResultKind;
+use views::question::{QuestionState, question_page};
+use views::stream::stream_page;
 
 fn id(text: &str) -> AnyId {
     text.parse().expect("an id")

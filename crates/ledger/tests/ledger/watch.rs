@@ -5,7 +5,7 @@ use evidence::reading::Outcome;
 use ledger::id::EvidenceId;
 use ledger::model::command::{Command, EvidenceCommand, SystemCommand, WatchCommand};
 use ledger::model::event::Event;
-use ledger::view::header::header;
+use views::header::header;
 
 fn pin(evidence: EvidenceId, every_secs: u32) -> Command {
     Command::Evidence(EvidenceCommand::Watch(WatchCommand::Pin { evidence, every_secs }))

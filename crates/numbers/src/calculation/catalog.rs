@@ -4,9 +4,9 @@ use super::column::Column;
 use super::comparison::{list_shared, list_shared_labels};
 use super::table::{InputTable, LINE, MAX_ROWS};
 use super::{add_title, format_name, name_table};
-use api::calculations::{Catalog, ColumnType, Example};
 use evidence::telemetry::is_shipper_metadata;
 use evidence::time::{default_step, duration_text};
+use service_types::calculations::{Catalog, ColumnType, Example};
 
 /// A column with more values makes too many groups for an example.
 const MAX_GROUPS: usize = 50;

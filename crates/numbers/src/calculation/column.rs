@@ -7,11 +7,11 @@
 //! `7`, only half of the values are numbers, so it is text.
 
 use super::{table, times};
-use api::calculations::ColumnType;
 use evidence::display::format_count;
 use evidence::reading::Remark;
 use evidence::telemetry::{is_identifier, is_process_id};
 use rusqlite::types::ValueRef;
+use service_types::calculations::ColumnType;
 use std::collections::HashSet;
 use std::ops::Range;
 

@@ -7,8 +7,8 @@
 use super::column::Column;
 use super::table::{InputTable, LINE};
 use super::{CalculationError, add_title, format_name, name_table, quote};
-use api::calculations::{ColumnType, Statistic};
 use file_readers::input::text::truncate;
+use service_types::calculations::{ColumnType, Statistic};
 use std::cmp::Reverse;
 
 /// The last columns of a comparison. They describe all rows, and become its headline.

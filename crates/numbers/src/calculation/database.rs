@@ -8,10 +8,10 @@ use super::table::{InputTable, MAX_BYTES, Marks};
 use super::usage::{self, Profile};
 use super::worker::{ProcessGuard, Worker, has_workers};
 use super::{CalculationError, MAX_TABLES};
-use api::calculations::{ColumnType, TableSchema};
 use evidence::reading::Reading;
 use ledger::id::EvidenceId;
 use rusqlite::types::ToSqlOutput;
+use service_types::calculations::{ColumnType, TableSchema};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -3,7 +3,6 @@
 use super::responses::{add_line, copy_table, start_lines};
 use super::table::{InputTable, LINE, MAX_ROWS};
 use super::{CalculationError, delimited};
-use evidence::kafka::KnownBrokers;
 use evidence::logs::entries::scan_entries;
 use file_readers::files::readers::groups::Groups;
 use file_readers::files::readers::kubectl::{self, PodTable};
@@ -13,6 +12,7 @@ use file_readers::files::spans::read_traces;
 use file_readers::files::spans::rows::{SPAN_COLUMNS, list_span_rows};
 use file_readers::input::{Input, MAX_DOCUMENT_BYTES, Options, find_json};
 use file_readers::logs::record::visit_entries;
+use kafka::KnownBrokers;
 use ledger::id::EvidenceId;
 use std::cell::Cell;
 use std::io::{self, Read};
@@ -30,7 +30,7 @@ pub fn read_file(
     if analysis.input.is_binary() {
         return Ok(Err(CalculationError::NoTable(id)));
     }
-    if analysis.reader.name == api::traces::NAME {
+    if analysis.reader.name == service_types::traces::NAME {
         return Ok(list_spans(id, &mut Input::open(source, options)?)?.finish());
     }
     // Some formats take a few lines for each row.

@@ -3,9 +3,9 @@
 use super::column::looks_numeric;
 use super::quantity::looks_like_quantity;
 use super::times;
-use evidence::kafka::spearman;
 use evidence::time::Micros;
 use evidence::values::statistics::{median, percentile, standard_deviation};
+use kafka::spearman;
 use regex::bytes::{Regex, RegexBuilder};
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};
 use rusqlite::types::{Value, ValueRef};

@@ -2,8 +2,6 @@
 
 use super::CalculationError;
 use super::table::{InputTable, LINE};
-use api::calculations::ColumnType;
-use api::explore::LogLine;
 use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
@@ -13,6 +11,8 @@ use evidence::telemetry::Roles;
 use file_readers::files::report::row;
 use file_readers::logs::record::{read_document, read_line};
 use ledger::id::EvidenceId;
+use service_types::calculations::ColumnType;
+use service_types::explore::LogLine;
 
 /// `summary` and `data` are those of the response `body`.
 ///

@@ -3,11 +3,9 @@
 use super::column::Column;
 use super::table::InputTable;
 use super::times;
-use analysis_base::metrics::episode_comparison::{
-    MAX_SERIES, Sample, Signals, SignalsByName, choose_step,
-};
-use api::calculations::ColumnType;
 use evidence::time::{Micros, Window};
+use recovery::episode_comparison::{MAX_SERIES, Sample, Signals, SignalsByName, choose_step};
+use service_types::calculations::ColumnType;
 use std::collections::{BTreeMap, HashSet};
 
 /// A column with more values holds messages or IDs, and names no series.

@@ -3,7 +3,6 @@
 use super::result::{self, Rows};
 use super::table::InputTable;
 use super::{CalculationError, functions, name_table, quote, times};
-use api::calculations::ColumnType;
 use file_readers::input::text::starts_with_any;
 use ledger::id::EvidenceId;
 use rusqlite::config::DbConfig;
@@ -11,6 +10,7 @@ use rusqlite::hooks::{AuthAction, AuthContext, Authorization};
 use rusqlite::limits::Limit;
 use rusqlite::{Connection, ErrorCode, ToSql};
 use serde::{Deserialize, Serialize};
+use service_types::calculations::ColumnType;
 use std::sync::Arc;
 
 pub(super) const MAX_VALUE_BYTES: i32 = 256 * 1024;

@@ -2,12 +2,12 @@
 
 use super::column::Column;
 use super::{CalculationError, format_name, name_table, times};
-use api::calculations::{ColumnType, TableSchema};
 use evidence::reading::Cell;
 use evidence::time::Window;
 use file_readers::input::text::{contains_any, truncate};
 use ledger::id::EvidenceId;
 use rusqlite::types::ValueRef;
+use service_types::calculations::{ColumnType, TableSchema};
 use std::collections::HashMap;
 
 pub(super) const MAX_ROWS: usize = 1_000_000;

@@ -11,9 +11,9 @@ use super::result::Rows;
 use super::sql::{Kind, Sql, Token, Use};
 use super::table::Marks;
 use super::times;
-use api::calculations::ColumnType;
 use evidence::reading::{Remark, RemarkLevel};
 use ledger::id::EvidenceId;
+use service_types::calculations::ColumnType;
 
 /// The first values of a column show what it looks like, without reading a million.
 const SAMPLE_VALUES: usize = 1_000;

@@ -1,14 +1,14 @@
 //! The texts of an incident whose numbers are checked, and the evidence that they cite.
 
-use api::numbers::Claim;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::command::ReportField;
 use ledger::model::event::{Cite, Part};
 use ledger::model::linked_runs::AnalysisRequest;
+use ledger::model::publication::Place;
 use ledger::model::state::{Answer, AuthoredText, State};
-use ledger::post_mortem::Place;
 use ledger::rules::{backing_findings, explanations};
 use ledger::text::{citations, cited_lines};
+use service_types::numbers::Claim;
 use std::collections::{BTreeSet, VecDeque};
 
 /// What a claim cites, directly or through other items. Closest first.

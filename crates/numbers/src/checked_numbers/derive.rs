@@ -19,13 +19,13 @@ use super::chance::Rivals;
 use super::index::Index;
 use super::{Entry, NumberMatch};
 use crate::checked_numbers::describe_value;
-use api::numbers::{NumberStatus, Offer};
 use arithmetic::{Derivation, combine, combine_with_wholes};
 use claims::measurement::{Measurement, NamedTime};
 use claims::unit::Dimension;
 use gaps::list_gaps;
 use ledger::id::EvidenceId;
 use operands::{Operand, Precision, list_operands, list_wholes};
+use service_types::numbers::{NumberStatus, Offer};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

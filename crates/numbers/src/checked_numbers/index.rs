@@ -19,10 +19,10 @@ pub(super) use names::{NameId, Names, Stems, WordMask};
 pub(super) use results::join;
 
 use crate::calculation::{Lineage, Provenance};
-use api::analyses::Draft;
 use claims::unit::Unit;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
+use service_types::analyses::Draft;
 use std::collections::HashMap;
 use std::sync::Arc;
 

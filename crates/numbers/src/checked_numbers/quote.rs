@@ -12,10 +12,10 @@
 use super::index::Typed;
 use super::{Check, Cited, NumberMatch};
 use crate::checked_numbers::describe_value;
-use api::analyses::Draft;
-use api::numbers::NumberStatus;
 use claims::measurement::{Measurement, split_sentences};
 use regex::Regex;
+use service_types::analyses::Draft;
+use service_types::numbers::NumberStatus;
 use std::ops::Range;
 use std::sync::LazyLock;
 

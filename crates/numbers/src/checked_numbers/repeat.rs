@@ -10,8 +10,8 @@
 use super::chance::Rivals;
 use super::{Check, Entry, NumberMatch};
 use crate::checked_numbers::describe_value;
-use api::numbers::{NumberStatus, Offer};
 use claims::measurement::Measurement;
+use service_types::numbers::{NumberStatus, Offer};
 
 /// A number of a finding that the text could be repeating.
 struct Original<'a> {

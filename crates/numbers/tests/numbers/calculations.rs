@@ -3,7 +3,6 @@
 mod exports;
 
 use crate::{NOW, load};
-use api::calculations::Statistic;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::responses::saved::{Kind, read_any};
@@ -14,6 +13,7 @@ use numbers::calculation::{
     CalculationError, Database, InputTable, TIME_LIMIT, build_catalog, build_comparison, read_file,
     read_response,
 };
+use service_types::calculations::Statistic;
 use std::time::Duration;
 
 const GC_LOG: &str = "kafka/logs/broker-1-gc-start1.log.gz";

@@ -9,7 +9,6 @@ mod rates;
 mod records;
 
 use crate::NOW;
-use api::numbers::{CheckedNumber, NumberStatus, Origin};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use file_readers::{Options, analyze};
@@ -17,6 +16,7 @@ use ledger::id::EvidenceId;
 use numbers::checked_numbers::{Check, Cited, Index};
 use proptest::prelude::*;
 use serde_json::json;
+use service_types::numbers::{CheckedNumber, NumberStatus, Origin};
 use std::sync::Arc;
 
 fn index_file(id: EvidenceId, bytes: &[u8]) -> Arc<Index> {

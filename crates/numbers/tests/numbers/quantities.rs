@@ -2,7 +2,6 @@
 //! Expected values are from the definitions of the units.
 
 use crate::NOW;
-use api::numbers::NumberStatus;
 use evidence::reading::{Cell, Data};
 use evidence::time::parse_duration;
 use evidence::traces::Search;
@@ -10,6 +9,7 @@ use file_readers::{Options, analyze};
 use ledger::id::EvidenceId;
 use numbers::calculation::{Database, TIME_LIMIT, read_file};
 use numbers::checked_numbers::{Check, Cited, Index};
+use service_types::numbers::NumberStatus;
 use std::sync::Arc;
 
 fn options() -> Options {

@@ -3,12 +3,12 @@
 
 use super::view::list_latest_scans;
 use crate::traces;
-use analysis_base::framework::scan_scope::choose_default;
-use analysis_base::log_explorer::LogScope;
-use api::changes::{ScanKind, Windows};
-use api::scope::ScopeCoverage;
+use analysis::framework::scan_scope::choose_default;
 use evidence::time::Micros;
 use ledger::model::state::{Progress, Run, State};
+use log_explorer::LogScope;
+use service_types::changes::{ScanKind, Windows};
+use service_types::scope::ScopeCoverage;
 
 pub fn measure_coverage(state: &State) -> ScopeCoverage {
     let scope = state.scope();

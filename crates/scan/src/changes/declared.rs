@@ -1,11 +1,11 @@
 //! Reads the `[[scope]]` tables of the configuration, and checks the filters that people give a scope.
 
-use analysis_base::framework::registry::refuse;
-use analysis_base::framework::scan_scope::{OPERATION, check_matchers};
-use api::error::ApiError;
+use analysis::framework::registry::refuse;
+use analysis::framework::scan_scope::{OPERATION, check_matchers};
 use evidence::import::paste::translate_kql;
 use ledger::rules::scope::{MAX_CHOSEN_MEMBERS, Member, Origin, Scope};
 use serde::Deserialize;
+use service_types::error::ApiError;
 use std::collections::BTreeMap;
 use toml::Spanned;
 

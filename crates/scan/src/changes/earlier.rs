@@ -13,12 +13,12 @@ use super::interpret::catalog::CustomEntries;
 use super::interpret::listing::Listing;
 use super::interpret::spacing::find_scrape_interval;
 use super::scan::{Limits, write_report};
-use api::changes::{Event, Windows};
-use api::error::ApiError;
 use evidence::display::format_count;
 use evidence::query::Query;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
+use service_types::changes::{Event, Windows};
+use service_types::error::ApiError;
 
 const SETTING: &str = "changes_only";
 

@@ -1,14 +1,15 @@
 //! The rows of a scan of metrics that prove a claim.
 
 use super::fetch::report::Report;
-use analysis_base::framework::proofs::{
+use analysis::framework::proofs::{
     Shift, Wording, build_proof_table, report_no_match, tabulate_shifts,
 };
-use api::changes::Event;
 use evidence::display::format_count;
+use ledger::claim::{CitedEvidence, Claim};
 use ledger::model::state::State;
-use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
 use ledger::text::cited_lines;
+use service_types::changes::Event;
+use views::proof::{Proof, ProofContent, TableRow};
 
 const TITLE: &str = "What changed";
 

@@ -10,7 +10,7 @@ pub(super) mod services;
 
 pub(super) use order::{CLOCK_SECS, Origin, Viewpoint, finish as finish_list};
 
-use api::changes::ServicesView;
+use service_types::changes::ServicesView;
 use services::row::Rows;
 use services::{Findings, Times};
 

@@ -2,17 +2,18 @@
 
 use super::fetch::report::Report;
 use super::fetch::request::ScanRequest;
-use analysis_base::framework::proofs::{Wording, add_windows};
-use analysis_base::framework::registry::EvidenceStore;
-use analysis_base::framework::views::{ResultView, to_line};
-use api::changes::MetricShift;
-use api::error::ApiError;
+use analysis::framework::proofs::{Wording, add_windows};
+use analysis::framework::registry::EvidenceStore;
+use analysis::framework::views::{ResultView, to_line};
 use async_trait::async_trait;
 use evidence::reading::Line;
 use evidence::time::Micros;
+use ledger::claim::{CitedEvidence, Claim};
 use ledger::id::EvidenceId;
 use ledger::model::state::Evidence;
-use ledger::proof::{CitedEvidence, Claim, Proof};
+use service_types::changes::MetricShift;
+use service_types::error::ApiError;
+use views::proof::Proof;
 
 #[async_trait]
 impl ResultView for Report {

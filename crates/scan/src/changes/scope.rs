@@ -34,11 +34,11 @@ use super::fetch::promql::select;
 use super::fetch::series::Series;
 use super::interpret::catalog::CustomEntries;
 use super::interpret::listing::Listing;
-use api::changes::Windows;
 use condition::Condition;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
+use service_types::changes::Windows;
 use std::collections::{BTreeMap, BTreeSet};
 use target_list::TargetList;
 

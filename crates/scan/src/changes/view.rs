@@ -15,18 +15,18 @@ use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
 use super::{EarlierSearch, Specialist};
-use analysis_base::framework::registry::Context;
-use analysis_base::framework::scan_scope::choose_default;
-use analysis_base::log_explorer::kubernetes::load_cluster_lines;
-use api::changes::{
-    ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
-    ServicesView, Signal, Target, Windows,
-};
-use api::error::ApiError;
+use analysis::framework::registry::Context;
+use analysis::framework::scan_scope::choose_default;
 use evidence::query::code::quote;
 use evidence::secrets::mask_in_place;
 use ledger::model::state::{Evidence, Progress, State};
+use log_explorer::kubernetes::load_cluster_lines;
 use serde::Serialize;
+use service_types::changes::{
+    ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
+    ServicesView, Signal, Target, Windows,
+};
+use service_types::error::ApiError;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The JSON of this struct can be deserialized as either of its two views.
@@ -154,7 +154,7 @@ fn build_rows(
     let has_series = !view.metrics.is_empty();
     let onset = ledger::rules::find_onset_of(state, windows.incident);
     let mut times = Times::new(windows, onset, state.find_fired_alert().map(|alert| alert.started));
-    times.is_relapse = onset > ledger::view::timeline::onset(state);
+    times.is_relapse = onset > ledger::rules::onset(state);
     times.is_estimated = times.is_relapse || state.qualify_onset().is_some();
     let findings = Findings { signals, events, patterns, instances, has_series };
     let labels =

@@ -17,9 +17,9 @@
 
 use super::calls::{Call, Calls, Measure, Outcome, Sides, Target};
 use super::compare::MIN_TRACES;
-use api::traces::Change;
 use evidence::values::statistics::mean;
 use file_readers::logs::significance::{compare_ranks, compare_shares};
+use service_types::traces::Change;
 
 /// As for metrics: healthy windows often differ by a factor of two.
 pub(super) const MIN_RATIO: f64 = 3.0;

@@ -18,12 +18,12 @@ use super::hosts::Hosts;
 use super::links::Links;
 use super::parts::{Caller, Outlier, find_outlier, list_callers};
 use super::peers::name_database;
-use api::changes::{Instance, Messages};
-use api::traces::{Change, Operation, Timing};
 use evidence::display::{format_count, format_grouped};
 use evidence::values::statistics::median;
 use file_readers::logs::significance::SIGNIFICANT;
 use ledger::id::EvidenceId;
+use service_types::changes::{Instance, Messages};
+use service_types::traces::{Change, Operation, Timing};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 

@@ -2,15 +2,15 @@
 
 use super::scope::{Boundary, narrow};
 use super::{find_scope, find_windows, is_search};
-use analysis_base::framework::registry::{EvidenceStore, refuse};
-use analysis_base::framework::selection::find_impact;
-use api::changes::Windows;
-use api::error::ApiError;
+use analysis::framework::registry::{EvidenceStore, refuse};
+use analysis::framework::selection::find_impact;
 use evidence::time::{Micros, Window};
 use evidence::traces::{Search, Trace, Traces};
 use file_readers::files::spans::read_traces;
 use file_readers::input::{Input, Options};
 use ledger::id::EvidenceId;
+use service_types::changes::Windows;
+use service_types::error::ApiError;
 use std::io::{self, Read};
 
 pub(super) struct Dataset {

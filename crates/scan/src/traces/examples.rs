@@ -5,12 +5,12 @@
 //! calls, 0 of 60 others`.
 
 use super::calls::{Call, Calls, Sides};
-use api::traces::Example;
 use evidence::display::shorten;
 use evidence::telemetry::{ERROR_KEYS, FieldRole};
 use evidence::values::statistics::percentile;
 use file_readers::logs::field_differences::{Condition, Document, find_differences};
 use ledger::id::EvidenceId;
+use service_types::traces::Example;
 
 /// Enough calls of each kind to find a pod or a version.
 const MAX_DOCUMENTS: usize = 300;

@@ -4,9 +4,9 @@ use super::assessment::Shift;
 use super::calls::{Measure, Sides, Target};
 use super::compare::{MIN_TRACES, Ranking, Row};
 use super::signals::describe_outlier;
-use api::changes::Messages;
-use api::traces::{Change, Operation, Timing};
 use evidence::display::{format_count, format_grouped, format_latency, shorten};
+use service_types::changes::Messages;
+use service_types::traces::{Change, Operation, Timing};
 
 /// A span may be named after a whole SQL statement, which would bury the sentence.
 const MAX_NAME_CHARS: usize = 100;

@@ -5,10 +5,10 @@
 //! `rating-02.prod.example` then went to that instance, even if its server span is missing.
 
 use super::calls::Side;
-use api::changes::Instance;
 use evidence::telemetry::normalize_service;
 use evidence::time::Micros;
 use evidence::traces::Span;
+use service_types::changes::Instance;
 use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
 

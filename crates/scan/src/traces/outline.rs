@@ -14,9 +14,9 @@ use evidence::traces::{Span, Trace};
 use file_readers::files::spans::timeline::{self, is_unfinished};
 use file_readers::files::spans::timing::{is_answer, is_entry};
 use ledger::id::EvidenceId;
-use ledger::proof::{Interval, Proof, ProofContent, SpanMark, SpanRow};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use views::proof::{Interval, Proof, ProofContent, SpanMark, SpanRow};
 
 const MAX_ROWS: usize = 6;
 /// A span within a service is shown if one part in this many of the trace's time was spent in it,

@@ -11,10 +11,10 @@ use super::assessment::{Assessment, ComparisonBasis, Shift, group_by_trace};
 use super::calls::{Call, Calls, Measure, OperationKey, Outcome, Sides, Target};
 use super::compare::{MIN_TRACES, summarize_calls};
 use super::hosts::Hosts;
-use api::traces::Timing;
 use evidence::time::Micros;
 use evidence::values::statistics::mean;
 use file_readers::logs::significance::{SIGNIFICANT, compare_shares};
+use service_types::traces::Timing;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With fewer requests in the window, neither an instance nor its peers can be judged.

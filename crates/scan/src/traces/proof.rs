@@ -5,15 +5,13 @@ use super::explanation::format_micros;
 use super::outline::outline_trace;
 use super::overview::{Comparison, Selection};
 use super::signals::list_signals;
-use analysis_base::framework::proofs::{
-    Shift, Wording, add_windows, report_no_match, tabulate_shifts,
-};
-use api::changes::Signal;
+use analysis::framework::proofs::{Shift, Wording, add_windows, report_no_match, tabulate_shifts};
 use evidence::display::{format_count, format_grouped};
 use evidence::traces::Trace;
 use ledger::id::EvidenceId;
-use ledger::proof::{Proof, ProofContent};
+use service_types::changes::Signal;
 use std::collections::BTreeSet;
+use views::proof::{Proof, ProofContent};
 
 const COMPARISON_TITLE: &str = "Comparison of traces";
 

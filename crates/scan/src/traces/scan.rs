@@ -11,11 +11,11 @@ use super::headline::describe_change;
 use super::overview::Selection;
 use super::scope::{Boundary, NOT_NARROWED};
 use super::signals::list_signals;
-use analysis_base::framework::registry::{Builder, Context, Shared};
-use api::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
-use api::error::ApiError;
-use api::traces::{Change, NAME};
+use analysis::framework::registry::{Builder, Context, Shared};
 use ledger::model::state::{Evidence, Progress, Run, State};
+use service_types::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
+use service_types::error::ApiError;
+use service_types::traces::{Change, NAME};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 

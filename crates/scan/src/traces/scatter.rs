@@ -1,10 +1,10 @@
 //! Draws the duration of traces over time.
 
-use api::traces::{SCATTER_SIZE, Scatter};
 use evidence::display::format_latency;
 use evidence::time::{Micros, Window};
 use evidence::traces::{Span, Trace};
 use file_readers::files::spans::timeline::Timeline;
+use service_types::traces::{SCATTER_SIZE, Scatter};
 
 /// More dots only darken the chart.
 const MAX_DOTS: usize = 3_000;

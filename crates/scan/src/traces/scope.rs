@@ -4,7 +4,7 @@
 //! the spans of other teams. The former are left out by the attributes of their resources. The latter
 //! stay, because they explain where the time went, but their services get no signals.
 
-use analysis_base::framework::places::Expectation;
+use analysis::framework::places::Expectation;
 use evidence::display::format_count;
 use evidence::telemetry::normalize_service;
 use evidence::traces::{Span, SpanKind, Trace, Traces, is_service_among};

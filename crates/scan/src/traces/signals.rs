@@ -23,10 +23,10 @@ use super::calls::{Measure, Sides, Target};
 use super::compare::Row;
 use super::headline::{Figures, name_operation};
 use super::parts::{Caller, Outlier};
-use api::changes::{Messages, STANDS_OUT, Signal};
-use api::traces::NAME;
 use ledger::id::EvidenceId;
 use measurement::Measurement;
+use service_types::changes::{Messages, STANDS_OUT, Signal};
+use service_types::traces::NAME;
 
 /// The lowest score that stands out, so that a symptom never outranks its cause.
 const SYMPTOM_SCORE: f64 = STANDS_OUT;

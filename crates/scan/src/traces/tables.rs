@@ -1,13 +1,13 @@
 //! The results of both analyses as tables, for agents.
 
 use super::explanation::{Explanation, name_span};
-use api::analyses::ResultTable;
-use api::traces::{Change, Operation};
 use evidence::display::shorten;
 use evidence::reading::Table;
 use evidence::traces::Span;
 use file_readers::files::report::{build_table, row};
 use file_readers::files::spans::timing::to_ms;
+use service_types::analyses::ResultTable;
+use service_types::traces::{Change, Operation};
 use std::cmp::Reverse;
 
 /// These keep an agent's answer under 8 kB.

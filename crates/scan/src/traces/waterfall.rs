@@ -5,13 +5,13 @@
 
 use super::explanation::{Explanation, describe_skew, name_span};
 use super::path::Step;
-use api::traces::{SpanNote, SpanRow, TraceNotes, Waterfall};
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};
 use evidence::traces::{Span, Trace};
 use file_readers::files::spans::timing::{
     gave_up_before, is_entry, list_answers, measure_time_outside, to_ms,
 };
+use service_types::traces::{SpanNote, SpanRow, TraceNotes, Waterfall};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,7 +4,6 @@
 mod conventions;
 mod measurements;
 
-use api::changes::{ChangeKind, EventKind, MetricShift, Windows};
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window, parse_timestamp};
 use lab::prometheus::Prometheus;
@@ -13,6 +12,7 @@ use scan::changes::{
     CustomEntries, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
 };
 use serde_json::Value;
+use service_types::changes::{ChangeKind, EventKind, MetricShift, Windows};
 use std::fmt::Write;
 use std::path::Path;
 

@@ -155,7 +155,7 @@ impl Client {
 
     /// Retries under one idempotency key, so that a lost reply leaves no unknown token behind.
     async fn post<T: DeserializeOwned>(&self, path: &[&str], body: Value) -> Result<T, Failure> {
-        let key = engine::requests::ids::command().0;
+        let key = core_services::requests::ids::command().0;
         let attempt = || {
             let request = self.http.post(self.build_url(path)).header("Idempotency-Key", &key);
             self.send::<T>(request.header(CONTENT_TYPE, "application/json").body(body.to_string()))

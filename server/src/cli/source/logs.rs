@@ -2,13 +2,13 @@
 
 use super::describe::{escape_controls, explain, name_in_queue};
 use crate::cli::error::CliError;
-use analysis_base::log_explorer::{RoleUse, describe_fields};
 use evidence::display::format_count;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Line;
 use evidence::responses::elasticsearch::read_documents;
 use evidence::responses::elasticsearch::sample::shuffle;
 use evidence::time::{Micros, Window};
+use log_explorer::{RoleUse, describe_fields};
 use serde_json::json;
 use sources::config::SourceConfig;
 use sources::{ScanStep, Sources, parse_response};

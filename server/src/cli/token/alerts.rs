@@ -2,10 +2,11 @@
 
 use super::{ListedToken, explain, format_expiry};
 use crate::cli::error::CliError;
-use api::records::AlertTokenInfo;
-use api::services::MemberService;
-use engine::{Engine, command_line_session};
+use core_services::access::command_line_session;
+use engine::Engine;
 use ledger::model::actor::Names;
+use service_types::records::AlertTokenInfo;
+use services::MemberService;
 
 /// The alert tokens of all accounts.
 pub(super) async fn load(engine: &Engine, context: &str) -> Result<Vec<AlertTokenInfo>, CliError> {

@@ -2,11 +2,12 @@
 
 use super::{Create, ListedToken, explain, format_expiry};
 use crate::cli::error::CliError;
-use api::caller::Session;
-use api::credentials::{CredentialInfo, NewCredential};
-use api::services::MemberService;
-use engine::{Engine, command_line_session};
+use core_services::access::command_line_session;
+use engine::Engine;
 use ledger::model::actor::Names;
+use service_types::credentials::{CredentialInfo, NewCredential};
+use services::MemberService;
+use services::caller::Session;
 
 /// Returns the secret.
 pub(super) async fn create(

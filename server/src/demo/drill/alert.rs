@@ -2,14 +2,15 @@
 
 use super::Incident;
 use crate::demo::cluster::DRILL_METRICS;
-use api::caller::Session;
-use api::error::ApiError;
-use api::services::AlertService;
-use engine::{UploadError, failed};
+use core_services::failed;
+use core_services::files::upload::UploadError;
 use evidence::time::Micros;
 use ledger::model::state::State;
 use ledger::model::webhook::WEBHOOK_LABEL;
 use serde_json::{Value, json};
+use service_types::error::ApiError;
+use services::AlertService;
+use services::caller::Session;
 use simulator::drill::{ALERT_RULE, Drill};
 use std::collections::BTreeMap;
 

@@ -2,12 +2,8 @@
 //! user, and each query goes to the cluster.
 
 use super::{COORDINATOR, Incident, sign_in};
-use api::caller::Session;
-use api::error::ApiError;
-use api::records::{RunForm, RunStarted};
-use api::services::{QueryService, WriteService};
-use engine::failed;
-use engine::requests::ids;
+use core_services::failed;
+use core_services::requests::ids;
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, EvidenceId};
 use ledger::model::command::{
@@ -15,6 +11,10 @@ use ledger::model::command::{
 };
 use ledger::model::event::{Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::state::State;
+use service_types::error::ApiError;
+use service_types::records::{RunForm, RunStarted};
+use services::caller::Session;
+use services::{QueryService, WriteService};
 use simulator::drill::{DRAINED_NODE, Drill, RELEASED_VERSION};
 use std::io;
 use std::time::Duration;

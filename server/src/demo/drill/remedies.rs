@@ -3,14 +3,14 @@
 use super::Incident;
 use super::colleagues::{Colleague, DEVELOPER, KAFKA_ON_CALL, METRICS, OPS_ON_CALL};
 use crate::demo::cluster::DRILL_METRICS;
-use analysis_base::metrics::episodes::RuleMetric;
-use api::error::ApiError;
 use ledger::id::{ActionId, AnyId};
 use ledger::model::command::{ActionCommand, Command};
 use ledger::model::event::{Direction, Effect};
 use ledger::model::state::State;
 use ledger::rules::alert::describe_alert_metric;
 use ledger::rules::episodes::LabelValues;
+use recovery::episodes::RuleMetric;
+use service_types::error::ApiError;
 use simulator::drill::{ALERT_RULE, Action, Drill, Remedy};
 use std::collections::BTreeMap;
 

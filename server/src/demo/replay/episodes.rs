@@ -1,8 +1,6 @@
 //! Replays the entries that set a level or compare with its episodes, by the engine's own analyses.
 
 use super::{Place, ReplayError, Replayer, locate};
-use analysis_base::metrics::episode_comparison::{self, Signals, StoredTally};
-use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
 use ledger::decide::decide_system;
@@ -10,6 +8,8 @@ use ledger::id::{ActorId, EvidenceId};
 use ledger::model::command::SystemCommand;
 use ledger::model::event::Event;
 use ledger::rules::episodes::{ChartLevel, LevelChoice};
+use recovery::episode_comparison::{self, Signals, StoredTally};
+use service_types::tally::NewTally;
 use sources::parse_response;
 
 impl Replayer<'_> {

@@ -1,9 +1,15 @@
 //! Converts script entries to commands.
 
+mod attributes;
+mod document;
+mod episodes;
+mod forms;
+mod report;
+
 use super::body::{extract_quoted, find_field, join_lines, parse_query};
 use super::header::{Options, parse_time};
 use super::{Attached, Author, Entry, FileLookup, Place};
-use engine::compare_windows;
+use core_services::results::effects::compare_windows;
 use evidence::query::QuerySpec;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;
@@ -19,12 +25,6 @@ use ledger::model::event::{
     TimelineEntryKind,
 };
 use std::collections::BTreeMap;
-
-mod attributes;
-mod document;
-mod episodes;
-mod forms;
-mod report;
 
 /// Option names of all verbs. Each verb ignores those it does not use.
 const OPTION_NAMES: [&str; 35] = [

@@ -28,7 +28,7 @@ pub(super) async fn collect(engine: &Engine) -> Registry {
     let (checked, bucket) = tokio::join!(database, engine.bodies.check_bucket());
     if let Some(bucket) = bucket {
         let up: Gauge = Gauge::default();
-        up.set(i64::from(bucket.map_err(engine::failed).is_ok()));
+        up.set(i64::from(bucket.map_err(core_services::failed).is_ok()));
         registry.register("evidence_store_up", "Whether the bucket can be read", up);
     }
     let database_up: Gauge = Gauge::default();

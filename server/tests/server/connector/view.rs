@@ -1,15 +1,15 @@
 //! A connector brings its own result view.
 
 use super::{Notebook, Site, assert_contains};
-use analysis_base::framework::registry::EvidenceStore;
-use analysis_base::framework::views::ResultView;
-use api::error::ApiError;
-use engine::result_views::{self};
+use analysis::framework::registry::EvidenceStore;
+use analysis::framework::views::ResultView;
+use core_services::result_views;
 use evidence::reading::{Cell, Column, ColumnRole, Line, Table};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use service_types::error::ApiError;
 use sources::config::{ConfigError, SourceConfig};
 use sources::connectors::{self, Client, Connector, Descriptor, Language, SourceKeys, async_trait};
 use std::collections::BTreeMap;

@@ -4,6 +4,7 @@ use super::incident::SLUG;
 use super::{Site, extract};
 use ledger::id::Slug;
 use ledger::model::event::Role;
+use services::MemberService;
 
 const OVERVIEW: &str = "/i/lock-convoy";
 

@@ -1,7 +1,5 @@
 //! The jobs of each group. A Node test belongs to the group of its folder.
 
-use std::fs;
-
 use super::Prepared;
 use super::groups::Group;
 use super::job::Job;
@@ -13,6 +11,7 @@ use crate::toolchain::{self, WASM_TARGET};
 use crate::wasm::{self, BROWSER_BUILD};
 use crate::web::Profile;
 use crate::workspace::Workspace;
+use std::fs;
 
 /// API tests that keep their place because `app/web/unchecked.json` lists them.
 const API_TESTS_IN_BROWSER_FOLDER: [&str; 2] =
@@ -193,8 +192,8 @@ impl Plan<'_> {
         let mut linker = self.lint(Group::Clippy, "tools/xtask/wasm-link", &clippy);
         linker.command.arg("--package=wasm-link").args(DENY_WARNINGS);
         let check = ["check", "--profile=wasm-dev", "--target", WASM_TARGET];
-        let mut pure = self.lint(Group::Pure, "evidence and ledger", &check);
-        pure.command.args(["--package=evidence", "--package=ledger"]);
+        let mut pure = self.lint(Group::Pure, "the pure crates", &check);
+        pure.command.args(["--package=evidence", "--package=kafka", "--package=report"]);
         let linker_docs =
             self.document("tools/xtask/wasm-link", &["--profile=wasm-dev", "--package=wasm-link"]);
         wasm::drop_personal_flags(&mut browser.command);

@@ -15,12 +15,12 @@ use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::result_table::render_table;
-use api::charts::{ChartLinks, Population};
-use api::records::{LeadershipSection, SectionChart};
 use evidence::time::Micros;
 use ledger::id::AnyId;
-use ledger::view::chip::Chips;
 use leptos::prelude::*;
+use service_types::charts::{ChartLinks, Population};
+use service_types::records::{LeadershipSection, SectionChart};
+use views::chip::Chips;
 
 /// A longer table starts collapsed.
 const MAX_OPEN_ROWS: usize = 12;

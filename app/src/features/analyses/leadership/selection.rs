@@ -5,9 +5,9 @@ use crate::features::analyses::controls::{
     choice_field, select_field, select_part, selection_form, text_field, to_options,
 };
 use crate::ui::field::options;
-use api::records::{Choice, LeadershipParams, NOTHING};
 use leptos::prelude::*;
 use leptos::web_sys::UrlSearchParams;
+use service_types::records::{Choice, LeadershipParams, NOTHING};
 use wasm_bindgen::JsValue;
 
 /// Puts the selected time in the address bar without navigating, which would move the focus.

@@ -2,7 +2,7 @@
 
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
-use evidence::kafka::{Qualifier, RequestRow, StageCell, StageChange, State, Tag};
+use kafka::{Qualifier, RequestRow, StageCell, StageChange, State, Tag};
 use leptos::prelude::*;
 
 /// The stages in path order, then the total and the quota delay, each with its name.

@@ -18,14 +18,12 @@ use crate::features::analyses::panels::{card, disclosure, note_list};
 use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
-use api::records::QueueMapPage;
 use evidence::display::{format_tick, format_value};
-use evidence::kafka::{
-    Agreement, Conclusion, QueueMap, RequestRow, Spread, Stage, StageCell, StageChange,
-};
-use ledger::view::chip::Chips;
+use kafka::{Agreement, Conclusion, QueueMap, RequestRow, Spread, Stage, StageCell, StageChange};
 use leptos::prelude::*;
+use service_types::records::QueueMapPage;
 use std::collections::BTreeSet;
+use views::chip::Chips;
 
 const P99: u16 = 990;
 /// The start of the logarithmic scale.

@@ -6,10 +6,10 @@ use crate::features::analyses::panels::{card, disclosure, table};
 use crate::ui::chip::{chip_list, worded_chip};
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
-use api::records::QueueMapPage;
-use evidence::kafka::{Agreement, BrokerSamples, Check, Neighbour, QueueMap, Stage, State};
-use ledger::view::chip::Chips;
+use kafka::{Agreement, BrokerSamples, Check, Neighbour, QueueMap, Stage, State};
 use leptos::prelude::*;
+use service_types::records::QueueMapPage;
+use views::chip::Chips;
 
 const CHANGE: &str = "Baseline → incident";
 const MAX_OPEN_BROKERS: usize = 12;

@@ -7,9 +7,9 @@ use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, status};
 use crate::ui::tabs::{TabPanel, Tabs};
-use api::traces::{Change, Operation, Overview, Timing, TraceRow};
 use evidence::display::{format_count, format_latency, format_rounded, format_share};
 use leptos::prelude::*;
+use service_types::traces::{Change, Operation, Overview, Timing, TraceRow};
 
 const COLUMNS: [&str; 7] =
     ["Caller sees", "Waiting", "Callee measures", "Own time", "Calls", "Per request", "Failed"];

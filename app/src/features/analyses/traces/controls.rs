@@ -6,9 +6,9 @@ use crate::live::Live;
 use crate::ui::field::hidden;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
-use api::traces::{NAME, Overview, TRACE_NAME, TracesPage};
 use evidence::time::Micros;
 use leptos::prelude::*;
+use service_types::traces::{NAME, Overview, TRACE_NAME, TracesPage};
 
 pub(super) fn render_id_form(page: PageContext, place: Option<Place>) -> AnyView {
     view! {

@@ -2,14 +2,14 @@
 
 use super::{Place, position};
 use crate::ui::list::CollectView;
-use api::changes::Windows;
-use api::traces::{NAME, SCATTER_SIZE, Scatter};
 use evidence::time::{Micros, Window};
 use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::use_navigate;
+use service_types::changes::Windows;
+use service_types::traces::{NAME, SCATTER_SIZE, Scatter};
 
 /// A shorter drag, as a share of the width, is a click.
 const MIN_DRAG: f64 = 0.01;

@@ -5,10 +5,10 @@ use crate::features::code::frames::{FrameLinks, render_root_exception};
 use crate::ui::list::CollectView;
 use crate::ui::query_fields::Fields;
 use crate::ui::status::{Tone, notice};
-use api::traces::{SpanRow, TraceNotes, Waterfall};
 use evidence::display::format_latency;
 use evidence::time::Window;
 use leptos::prelude::*;
+use service_types::traces::{SpanRow, TraceNotes, Waterfall};
 
 /// Logs are written late, and by other clocks.
 const LOG_MARGIN_SECS: i64 = 60;

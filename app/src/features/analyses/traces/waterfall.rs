@@ -4,10 +4,10 @@ use super::{Place, position, render_facts, render_legend, render_scale, span};
 use crate::ui::count::grouped_len;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
-use api::traces::{SpanRow, TRACE_NAME, TraceNotes, Waterfall};
 use evidence::display::{format_latency, format_share};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use service_types::traces::{SpanRow, TRACE_NAME, TraceNotes, Waterfall};
 
 /// Deeper rows are not indented further.
 const MAX_INDENT: usize = 14;

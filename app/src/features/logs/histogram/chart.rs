@@ -5,8 +5,8 @@
 
 use crate::features::logs::line::severity_style;
 use crate::ui::count::grouped;
-use api::explore::{LevelHistogram, Severity};
 use evidence::time::{Micros, Window};
+use service_types::explore::{LevelHistogram, Severity};
 
 /// The position of the chart's right edge.
 const FULL: i32 = 10_000;
@@ -130,7 +130,7 @@ pub(super) fn list_levels(counts: Counts) -> impl Iterator<Item = LevelCount> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::explore::Bar;
+    use service_types::explore::Bar;
 
     fn window(start: i64, end: i64) -> Window {
         Window { start: Micros::from_secs(start), end: Micros::from_secs(end) }

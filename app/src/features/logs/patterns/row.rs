@@ -10,10 +10,10 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::query_fields::Fields;
 use crate::ui::status::{Tone, badge};
-use api::explore::{Change, Condition, Filter, PatternRow, Selection, Severity, Tally};
 use evidence::time::Window;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use service_types::explore::{Change, Condition, Filter, PatternRow, Selection, Severity, Tally};
 
 const PLACEHOLDER: &str = "<*>";
 /// The height of the trend's coordinate system.

@@ -4,8 +4,8 @@ use crate::features::logs::context::LogContext;
 use crate::features::logs::search::{OpenPattern, Tab};
 use crate::ui::count::grouped;
 use crate::ui::list::CollectView;
-use api::explore::{Condition, Content, Filter, Language, Task, ValueCount};
 use leptos::prelude::*;
+use service_types::explore::{Condition, Content, Filter, Language, Task, ValueCount};
 
 pub(super) fn render_values(context: LogContext, pattern: OpenPattern, wildcard: u32) -> AnyView {
     let OpenPattern { template, filters, bounds } = pattern;

@@ -6,7 +6,7 @@ use crate::markup::report_screen::SheetForm;
 use crate::ui::draft::{name_account, scope_to_account};
 use crate::ui::form::{name_draft, name_form};
 use crate::ui::page::PageContext;
-use ledger::post_mortem::draft::TemplateQuestion;
+use report::draft::TemplateQuestion;
 use serde::Deserialize;
 
 pub(crate) struct Draft {

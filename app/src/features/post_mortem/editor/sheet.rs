@@ -10,9 +10,9 @@ use crate::markup::report_screen::{SectionScreen, SheetForm};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::{For, effect};
 use ledger::model::authoring::SectionKey;
-use ledger::post_mortem::pages::PostMortemPage;
 use leptos::html;
 use leptos::prelude::*;
+use report::pages::PostMortemPage;
 
 pub(crate) fn render_draft(
     editor: Editor,

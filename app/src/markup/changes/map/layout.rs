@@ -11,7 +11,7 @@
 //! bands are `web`, `cart` and `search`. The edge to `search` goes around `cart`, and `db` is a
 //! neighbour of those two.
 
-use api::changes::{Edge, Service, ServiceState};
+use service_types::changes::{Edge, Service, ServiceState};
 
 /// More would make the map much taller than the chart beside it.
 const MAX_BANDS: usize = 4;

@@ -9,8 +9,8 @@ use crate::inline::shapes::escape_text;
 use crate::model::{BarPlot, Chart, Panel, Row};
 use evidence::display::geometry::ValueRange;
 use evidence::display::{capitalize, format_value};
-use ledger::proof::ProofContent;
 use safe_html::{Html, format_html};
+use views::proof::ProofContent;
 
 const MAX_KEY_BARS: usize = 12;
 const MAX_BARS: usize = 6;

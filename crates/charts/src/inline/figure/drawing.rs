@@ -4,8 +4,8 @@ use super::FigureOptions;
 use crate::inline::axis::{LAYOUT_WIDTHS, shorten};
 use crate::inline::draw_svg;
 use crate::inline::shapes::escape_text;
-use ledger::proof::ChartProof;
 use safe_html::{Html, format_html};
+use views::proof::ChartProof;
 
 /// In pixels.
 const FILE_WIDTH: f64 = 720.0;

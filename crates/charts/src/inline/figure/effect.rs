@@ -14,9 +14,9 @@ use evidence::display::{format_duration, format_value};
 use evidence::reading::Series;
 use evidence::reading::reduce::reduce;
 use evidence::time::{Micros, Window};
-use ledger::proof::ChartProof;
 use ledger::text::figure::MarkName;
 use safe_html::{Html, format_html};
+use views::proof::ChartProof;
 
 /// In pixels.
 const HEIGHT: f64 = 110.0;

@@ -15,7 +15,7 @@ use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use crate::model::{Line, LineKind};
 use crate::shading::name_shades;
-use ledger::proof::ProofContent;
+use views::proof::ProofContent;
 
 /// In pixels.
 const KEY_HEIGHT: f64 = 176.0;

@@ -14,10 +14,10 @@ use crate::{
 use evidence::display::{format_count, format_grouped, format_value};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::proof::{ChartProof, ProofContent};
 use safe_html::{Html, format_html};
 use std::cmp::Reverse;
 use std::time::Duration;
+use views::proof::{ChartProof, ProofContent};
 
 /// A description gives the counts of this many brokers, and the range of the rest.
 const MAX_DESCRIBED: usize = 12;

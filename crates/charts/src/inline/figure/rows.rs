@@ -7,7 +7,7 @@ use super::selection::find_named;
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use evidence::display::{capitalize, format_value};
-use ledger::proof::{ProofContent, TableProof, TableRow};
+use views::proof::{ProofContent, TableProof, TableRow};
 
 /// A table of this many rows is shown whole.
 const MIN_TABLE_ROWS: usize = 4;

@@ -4,7 +4,7 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Point;
 use evidence::time::Window;
 use evidence::values::number::Number;
-use ledger::proof::ChartProof;
+use views::proof::ChartProof;
 
 const MIB: f64 = 1_048_576.0;
 

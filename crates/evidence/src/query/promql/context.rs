@@ -1,6 +1,6 @@
 //! Marks the context series that a query fetches beside its measurement.
 
-pub(crate) const LABEL: &str = "inquest_role";
+pub const LABEL: &str = "inquest_role";
 
 /// Whether a query fetches context series beside its measurement, as those of the Leadership page
 /// do.

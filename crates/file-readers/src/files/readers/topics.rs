@@ -5,7 +5,7 @@ use crate::files::report::{Content, Present, Report, Section};
 use crate::input::text::{contains_any, copy_field};
 use crate::input::{Input, OVER_LIMIT, Sample, find_json};
 use evidence::display::format_count;
-use evidence::kafka::{Distribution, KnownBrokers, Listing, Totals, count_announced_partitions};
+use kafka::{Distribution, KnownBrokers, Listing, Totals, count_announced_partitions};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use std::io;

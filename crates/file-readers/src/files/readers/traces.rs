@@ -5,11 +5,11 @@ use crate::files::report::{Content, Present, Section, row};
 use crate::files::spans::read_traces;
 use crate::files::spans::timeline::is_unfinished;
 use crate::input::{Input, Sample};
-use api::traces::NAME;
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};
 use evidence::traces::{is_trace_json, resembles_traces};
 use serde::Serialize;
+use service_types::traces::NAME;
 use std::collections::BTreeMap;
 use std::io;
 

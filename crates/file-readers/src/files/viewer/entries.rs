@@ -4,8 +4,8 @@ use super::FileLayout;
 use crate::input::time::extend_span;
 use crate::input::{Input, Options};
 use crate::logs::record::visit_entries;
-use api::explore::{LineRef, LogLine};
 use evidence::time::{Micros, Window};
+use service_types::explore::{LineRef, LogLine};
 use std::io::{self, Read};
 
 /// The whole seconds that contain all times of a file. `None` if it has no times.

@@ -45,7 +45,7 @@ impl Change {
     }
 }
 
-impl From<Change> for api::explore::Change {
+impl From<Change> for service_types::explore::Change {
     fn from(change: Change) -> Self {
         match change {
             Change::New => Self::New,

@@ -5,10 +5,10 @@ use super::miner::{Entry, Grouping, Miner, Slot};
 use crate::input::text::before;
 use crate::logs::level::Level;
 use crate::logs::{bytes, record};
-use api::explore::LogLine;
 use evidence::logs::headline::{find_detail, is_detail_field};
 use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
+use service_types::explore::LogLine;
 
 /// A pod may name the service.
 const CONTEXT_ROLES: [FieldRole; 3] = [FieldRole::Level, FieldRole::Service, FieldRole::Origin];

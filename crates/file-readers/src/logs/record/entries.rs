@@ -14,10 +14,10 @@ use super::stack_traces::join_file_traces;
 use crate::input::{Input, Line};
 use crate::logs::level::Level;
 use crate::logs::patterns::PatternFields;
-use api::explore::LogLine;
 use evidence::logs::entries::LogRecord;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use service_types::explore::LogLine;
 use std::io;
 
 /// These bound the memory of a batch.

@@ -15,7 +15,6 @@ use crate::input::Line;
 use crate::input::text::{before, truncate};
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use api::explore::LogLine;
 use evidence::logs::entries::{FieldFilter, LogRecord, LogTimeParser, is_json_object};
 use evidence::logs::headline::is_slow_query;
 use evidence::logs::stack_trace::is_trace_line;
@@ -24,6 +23,7 @@ use evidence::telemetry::logfmt::MESSAGE_KEYS;
 use evidence::telemetry::{ORIGINAL_FIELD, Roles};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use service_types::explore::LogLine;
 use std::ops::Range;
 
 /// These limits bound the copies of a name, of which each item of an array gets one.

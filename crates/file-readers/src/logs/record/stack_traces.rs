@@ -3,12 +3,12 @@
 use crate::input::text::before;
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use api::explore::{LogLine, Severity};
 use evidence::logs::stack_trace::{
     Progress, find_class, is_exception, is_trace_line, starts_traceback,
 };
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Micros;
+use service_types::explore::{LogLine, Severity};
 use std::collections::{HashMap, HashSet};
 
 /// Further lines start another entry, so that they can still be found.

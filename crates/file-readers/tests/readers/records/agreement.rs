@@ -1,7 +1,6 @@
 //! The summary, the explorer and SQL read every log among the samples alike.
 
 use super::{explore, options};
-use api::explore::{Content, LinesView, Severity, Task};
 use evidence::reading::{Cell, Data, Total};
 use evidence::time::Micros;
 use file_readers::files::readers::log::{Level, Log};
@@ -11,6 +10,7 @@ use ledger::id::EvidenceId;
 use numbers::calculation::{Database, TIME_LIMIT, read_file};
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng};
+use service_types::explore::{Content, LinesView, Severity, Task};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

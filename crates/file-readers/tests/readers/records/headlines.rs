@@ -1,10 +1,10 @@
 //! Rows and patterns say what went wrong.
 
 use super::{explore, list_lines, list_patterns, load_input};
-use analysis_base::log_explorer::passes;
-use api::explore::{Baseline, Content, Task};
 use evidence::logs::headline::summarize;
+use log_explorer::passes;
 use serde_json::{Value, json};
+use service_types::explore::{Baseline, Content, Task};
 
 /// Writes an error `call failed` for each set of fields, one second apart.
 fn write_errors(records: impl IntoIterator<Item = Value>) -> String {

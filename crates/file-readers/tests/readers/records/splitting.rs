@@ -2,8 +2,8 @@
 
 use super::{list_lines, list_patterns, load_input};
 use crate::{assert_warns, list_layouts, pick, read};
-use api::explore::Severity;
 use serde_json::json;
+use service_types::explore::Severity;
 
 const INFO: &str = "2026-04-07 08:12:44 INFO loading the lanes\n";
 const WARNING: &str = "2026-04-07 08:12:44 WARN the lanes are slow\n";

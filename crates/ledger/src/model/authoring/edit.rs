@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// A change that only a person may make.
 ///
 /// A `base` is the last event that the person saw. A `basis` is
-/// [that of the section](crate::post_mortem::draft::DraftSection::basis) which they saw, or empty.
+/// [that of the section](report::draft::DraftSection::basis) which they saw, or empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReportEdit {

@@ -12,7 +12,7 @@ pub struct SectionKey(String);
 
 /// A section that every outline has, although it is printed only if it has content.
 #[derive(Clone, Copy)]
-pub(crate) struct Standard {
+pub struct Standard {
     pub key: &'static str,
     /// The name of the section while the record gives it no heading.
     pub name: &'static str,
@@ -23,7 +23,7 @@ pub(crate) struct Standard {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Layout {
+pub enum Layout {
     /// A part of page one that is printed without its name.
     Untitled,
     /// A row of page one, with its name at the left.
@@ -90,7 +90,7 @@ impl SectionKey {
     pub(crate) const KEY_CHART: &'static str = "key-chart";
     pub const FOLLOW_UPS: &'static str = "follow-ups";
     pub const STEPS: &'static str = "proof";
-    pub(crate) const TESTS: &'static str = "tests";
+    pub const TESTS: &'static str = "tests";
     pub const RULED_OUT: &'static str = "ruled-out";
     pub const TIMELINE: &'static str = "timeline";
 
@@ -107,12 +107,12 @@ impl SectionKey {
         })
     }
 
-    pub(crate) fn of_appendix(appendix: Appendix) -> Self {
+    pub fn of_appendix(appendix: Appendix) -> Self {
         Self(format!("{APPENDIX_PREFIX}{}", appendix.as_str()))
     }
 
     /// The section that a heading in the text of [`Part::WhatHappened`] starts. `number` starts at 1.
-    pub(crate) fn of_own_section(number: usize) -> Self {
+    pub fn of_own_section(number: usize) -> Self {
         Self(format!("{OWN_PREFIX}{number}"))
     }
 
@@ -126,11 +126,11 @@ impl SectionKey {
         self.0.strip_prefix(ADDED_PREFIX)?.parse().ok()
     }
 
-    pub(crate) fn is_added(&self) -> bool {
+    pub fn is_added(&self) -> bool {
         self.find_added_at().is_some()
     }
 
-    pub(crate) fn layout(&self) -> Layout {
+    pub fn layout(&self) -> Layout {
         self.find_standard().map_or(Layout::Headed, |standard| standard.layout)
     }
 
@@ -138,7 +138,7 @@ impl SectionKey {
         self.0.strip_prefix(APPENDIX_PREFIX)?.parse().ok()
     }
 
-    pub(crate) fn find_standard(&self) -> Option<Standard> {
+    pub fn find_standard(&self) -> Option<Standard> {
         STANDARD.into_iter().find(|standard| standard.key == self.0)
     }
 

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 #[serde(default)]
 pub struct Outline {
     /// A removed section keeps its place, so that it can return there.
-    pub(crate) entries: Vec<OutlineEntry>,
+    pub entries: Vec<OutlineEntry>,
     /// Those of the post-mortem's page. An export can ask for others.
     pub(crate) appendices: Vec<Appendix>,
 }
@@ -25,7 +25,7 @@ impl Default for Outline {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct OutlineEntry {
+pub struct OutlineEntry {
     pub key: SectionKey,
     /// `None` while the section has the heading that Inquest gives it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -45,7 +45,7 @@ impl OutlineEntry {
 }
 
 impl Outline {
-    pub(crate) fn find(&self, key: &SectionKey) -> Option<&OutlineEntry> {
+    pub fn find(&self, key: &SectionKey) -> Option<&OutlineEntry> {
         self.entries.iter().find(|entry| entry.key == *key)
     }
 
@@ -56,7 +56,7 @@ impl Outline {
     }
 
     /// Puts `entry` in front of the section `before`, or else at the end. Returns its position.
-    pub(crate) fn insert(&mut self, entry: OutlineEntry, before: Option<&SectionKey>) -> usize {
+    pub fn insert(&mut self, entry: OutlineEntry, before: Option<&SectionKey>) -> usize {
         self.entries.retain(|other| other.key != entry.key);
         let position = self.find_position(before);
         self.entries.insert(position, entry);
@@ -65,7 +65,7 @@ impl Outline {
 
     /// The section in front of which a suggested one goes. Several sections for one place keep the
     /// order in which they were suggested, in whichever order they are accepted.
-    pub(crate) fn find_successor(&self, suggestion: &Suggestion) -> Option<SectionKey> {
+    pub fn find_successor(&self, suggestion: &Suggestion) -> Option<SectionKey> {
         let preceding = self.entries.iter().take(self.find_position(suggestion.before.as_ref()));
         let suggested_at = suggestion.section.find_added_at();
         let later = preceding.rev().take_while(|entry| entry.key.find_added_at() > suggested_at);
@@ -79,7 +79,7 @@ impl Outline {
 
 impl State {
     /// The stored outline, followed by the sections that it does not know yet.
-    pub(crate) fn read_outline(&self) -> Outline {
+    pub fn read_outline(&self) -> Outline {
         let mut outline = self.report.outline.as_deref().cloned().unwrap_or_default();
         // This also counts headings that start no section. Their sections are empty, and not shown.
         let narrative = self.parts.get(&Part::WhatHappened);
@@ -109,7 +109,7 @@ impl State {
         typed.unwrap_or_else(|| given.unwrap_or("Your own section").to_owned())
     }
 
-    pub(crate) fn is_section_removed(&self, key: &str) -> bool {
+    pub fn is_section_removed(&self, key: &str) -> bool {
         self.read_outline().find(&key.into()).is_some_and(|entry| entry.is_removed)
     }
 }

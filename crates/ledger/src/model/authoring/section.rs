@@ -13,17 +13,17 @@ pub struct SectionEdits {
     /// Markdown. `None` while the section follows the record.
     pub text: Option<String>,
     /// The sequence number at which `text` last changed.
-    pub(crate) written_at: u64,
+    pub written_at: u64,
     /// Identifies what the record said for this section when `text` was written. May be empty.
-    pub(crate) basis: String,
+    pub basis: String,
     pub(crate) figures: Vec<FigureChoice>,
-    pub(crate) rows: Vec<RowChoice>,
-    pub(crate) past_beliefs: Vec<PastBelief>,
+    pub rows: Vec<RowChoice>,
+    pub past_beliefs: Vec<PastBelief>,
 }
 
 /// Replaces a figure that Inquest placed, while the rest of its section follows the record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct FigureChoice {
+pub struct FigureChoice {
     /// The item that Inquest's own figure shows.
     pub replaces: AnyId,
     /// The Markdown of the chosen figure. It is empty if the figure was removed.
@@ -39,7 +39,7 @@ impl FigureChoice {
 
 /// Adds a row to the timeline, or leaves one out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RowChoice {
+pub struct RowChoice {
     pub row: String,
     pub is_shown: bool,
 }
@@ -58,28 +58,28 @@ impl SectionEdits {
         Self { key, ..Self::default() }
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         *self == Self::new(self.key.clone())
     }
 
     /// What replaces the figure of `subject` that Inquest places in this section.
-    pub(crate) fn find_figure_choice(&self, subject: AnyId) -> Option<&FigureChoice> {
+    pub fn find_figure_choice(&self, subject: AnyId) -> Option<&FigureChoice> {
         self.figures.iter().find(|choice| choice.applies_to(&self.key, subject))
     }
 
     /// Whether an author wants this row in the timeline, if one has said so.
-    pub(crate) fn find_row_choice(&self, row: &str) -> Option<bool> {
+    pub fn find_row_choice(&self, row: &str) -> Option<bool> {
         self.rows.iter().find(|choice| choice.row == row).map(|choice| choice.is_shown)
     }
 }
 
 impl State {
-    pub(crate) fn list_section_edits(&self) -> impl Iterator<Item = &Stamped<SectionEdits>> {
+    pub fn list_section_edits(&self) -> impl Iterator<Item = &Stamped<SectionEdits>> {
         self.report.sections.iter().map(AsRef::as_ref)
     }
 
     /// The result is empty if nobody has changed the section.
-    pub(crate) fn read_section_edits(&self, key: &SectionKey) -> SectionEdits {
+    pub fn read_section_edits(&self, key: &SectionKey) -> SectionEdits {
         let stored = self.list_section_edits().find(|stored| stored.value.key == *key);
         stored.map_or_else(|| SectionEdits::new(key.clone()), |stored| stored.value.clone())
     }
@@ -98,12 +98,12 @@ impl State {
     }
 
     /// Whether the report has what Inquest generates for this section.
-    pub(crate) fn follows_record(&self, key: &str) -> bool {
+    pub fn follows_record(&self, key: &str) -> bool {
         !self.is_section_removed(key) && self.read_section_edits(&key.into()).text.is_none()
     }
 
     /// Changes the typed text of a section, in a copy of the state from which a document is built.
-    pub(crate) fn replace_section_text(&mut self, key: &SectionKey, text: String) {
+    pub fn replace_section_text(&mut self, key: &SectionKey, text: String) {
         let mut sections = Arc::make_mut(&mut self.report).sections.iter_mut();
         if let Some(stored) = sections.find(|stored| stored.value.key == *key) {
             Arc::make_mut(stored).value.text = Some(text);

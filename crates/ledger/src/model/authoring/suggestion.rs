@@ -43,7 +43,7 @@ impl State {
     }
 
     /// The people who were asked to review the report, and have neither finished nor signed it since.
-    pub(crate) fn list_reviewers(&self) -> Vec<&Stamped<ActorId>> {
+    pub fn list_reviewers(&self) -> Vec<&Stamped<ActorId>> {
         let has_signed = |asked: &Stamped<ActorId>| {
             let mut signatures = self.published.iter().flat_map(|version| &version.signed);
             signatures.any(|signed| signed.by == asked.value && signed.seq > asked.stamp.seq)

@@ -103,7 +103,7 @@ impl Material {
     }
 
     /// Whether the evidence can be reproduced.
-    pub(crate) fn can_be_repeated(&self) -> bool {
+    pub fn can_be_repeated(&self) -> bool {
         !matches!(self, Self::Link { .. } | Self::Statement { .. } | Self::Picture { .. })
     }
 }

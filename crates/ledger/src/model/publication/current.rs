@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// A published version that nobody has changed since. Each audience has at most one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct CurrentVersion {
+pub struct CurrentVersion {
     pub profile: Profile,
     /// Those with which it was published, in document order.
     pub appendices: Option<Vec<Appendix>>,
@@ -24,7 +24,7 @@ impl CurrentVersion {
 impl State {
     /// The last version for this audience, unless somebody has changed the record since. Automatic
     /// work is no change. `None` if another release of Inquest stored that version.
-    pub(crate) fn find_current_version(&self, profile: Profile) -> Option<&Published> {
+    pub fn find_current_version(&self, profile: Profile) -> Option<&Published> {
         let last: &Published = self.published.iter().rfind(|version| version.profile == profile)?;
         let is_current = match self.find_stored_version(last.version) {
             Some(stored) => {

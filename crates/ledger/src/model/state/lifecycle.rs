@@ -74,7 +74,7 @@ impl LifecycleEntry {
 impl State {
     /// Like [`LifecycleEntry::describe`]. A webhook writes under the account of its token, whose owner
     /// did not open the incident.
-    pub(crate) fn describe_lifecycle(&self, entry: &LifecycleEntry, names: &Names) -> String {
+    pub fn describe_lifecycle(&self, entry: &LifecycleEntry, names: &Names) -> String {
         let is_from_webhook =
             self.incident.as_ref().is_some_and(|found| found.labels.contains_key(WEBHOOK_LABEL));
         if entry.change == LifecycleChange::Opened && is_from_webhook {

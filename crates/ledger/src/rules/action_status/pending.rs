@@ -30,7 +30,7 @@ pub fn describe_pending_actions(state: &State) -> Option<String> {
 
 impl Action {
     /// Whether one write recorded both the proposal and its approval, so that nobody reviewed it.
-    pub(crate) fn is_added_as_to_do(&self) -> bool {
+    pub fn is_added_as_to_do(&self) -> bool {
         matches!(&self.decided, Some((stamp, true, _))
             if stamp.at == self.proposed.at && stamp.by == self.proposed.by)
     }

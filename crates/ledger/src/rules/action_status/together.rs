@@ -11,7 +11,7 @@ use crate::rules::list_done_actions;
 const MAX_GAP_SECS: i64 = 120;
 
 /// Splits the actions, which are done and sorted by time, where there is a longer gap.
-pub(crate) fn group_close_actions<'a, 'state>(
+pub fn group_close_actions<'a, 'state>(
     actions: &'a [&'state Action],
 ) -> impl Iterator<Item = &'a [&'state Action]> {
     actions.chunk_by(|one, next| {

@@ -94,7 +94,7 @@ impl ActionVerdict<'_> {
     }
 
     /// Like [`Self::describe_figures`], for a page that has the statistics in a table.
-    pub(crate) fn describe_figures_plainly(&self) -> Option<String> {
+    pub fn describe_figures_plainly(&self) -> Option<String> {
         if self.state.find_assessment(self.action).is_some() {
             return self.describe_figures();
         }

@@ -52,7 +52,7 @@ impl Quiet {
         format!("Quiet for {}; {}", format_duration(now.0 - self.since.0), self.describe_pauses())
     }
 
-    pub(crate) fn describe_pauses(self) -> String {
+    pub fn describe_pauses(self) -> String {
         let longest = format_duration(Micros::from_secs(self.longest_pause_secs).0);
         format!("earlier pauses lasted up to {longest}")
     }

@@ -39,7 +39,7 @@ impl SetAside {
     }
 
     /// Whether all episodes count.
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         matches!(self, Self::Episodes(times) if times.is_empty())
     }
 
@@ -89,7 +89,7 @@ impl Lanes {
 
 impl State {
     /// The timeline entries of the alerts that fired in an episode which was set aside.
-    pub(crate) fn list_set_aside_entries(&self) -> BTreeSet<TimelineEntryId> {
+    pub fn list_set_aside_entries(&self) -> BTreeSet<TimelineEntryId> {
         let (groups, mut entries) = (self.group_current_spans(), BTreeSet::new());
         for lane in self.list_lanes().rules.iter().filter(|lane| !lane.unrelated.is_empty()) {
             let alerts =

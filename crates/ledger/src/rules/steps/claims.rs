@@ -1,11 +1,11 @@
 //! Builds the [`Claim`] of a finding or a step, which says what its proof must show.
 
 use super::rows::list_steps;
+use crate::claim::{CitedEvidence, Claim};
 use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::event::{CitationKind, Cite};
 use crate::model::linked_runs::AnalysisRequest;
 use crate::model::state::{Finding, Stamp, State};
-use crate::proof::{CitedEvidence, Claim};
 use crate::rules::{evidence_behind, explanations};
 use crate::text::{citations, cited_lines};
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub fn claim_of_finding(state: &State, finding: &Finding) -> Claim {
 }
 
 /// The first citation comes first, and then the evidence with cited lines.
-pub(crate) fn claim_of_text(state: &State, text: &str, cites: &[Cite]) -> Claim {
+pub fn claim_of_text(state: &State, text: &str, cites: &[Cite]) -> Claim {
     let first = evidence_behind(state, cites).first().copied();
     let mut evidence = to_cited_evidence(list_evidence(state, text, cites));
     evidence.sort_by_key(|cited| Some(cited.id) != first);
@@ -57,7 +57,7 @@ pub(super) fn list_evidence(
 }
 
 /// The claim whose view `owner` stores, as the report has it. `None` if it has no evidence.
-pub(crate) fn find_claim(state: &State, owner: AnyId) -> Option<Claim> {
+pub fn find_claim(state: &State, owner: AnyId) -> Option<Claim> {
     let causes = explanations(state);
     let steps = causes.iter().flat_map(|cause| list_steps(state, cause));
     let of_steps = steps.filter_map(|step| step.claim());

@@ -2,10 +2,10 @@
 
 use super::claims::{claim_of_text, list_evidence};
 use super::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
+use crate::claim::Claim;
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::model::event::{CitationKind, Cite, Occurred, Precision, TimelineEntryKind};
 use crate::model::state::{Hypothesis, State};
-use crate::proof::Claim;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
     RelatedEntry, explanations, findings_of, incident_start, is_candidate, is_change, passed_tests,
@@ -56,7 +56,7 @@ impl StepRow {
 }
 
 /// The first explanation that has written steps.
-pub(crate) fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
+pub fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
     Some(explanations(state).into_iter().find(|hypothesis| hypothesis.steps.is_some())?.id)
 }
 
@@ -107,7 +107,7 @@ pub fn draft_steps(state: &State, hypothesis: &Hypothesis) -> Vec<Step> {
 }
 
 /// The written steps of a hypothesis. Those of the main one end with the incident's impact.
-pub(crate) fn list_shown_steps(state: &State, id: HypothesisId) -> Vec<Step> {
+pub fn list_shown_steps(state: &State, id: HypothesisId) -> Vec<Step> {
     let mut steps = state.steps(id);
     let is_new = |impact: &Step| steps.iter().all(|step| step.finding != impact.finding);
     let impact: Vec<Step> = state.list_impact_steps().filter(is_new).collect();
@@ -118,7 +118,7 @@ pub(crate) fn list_shown_steps(state: &State, id: HypothesisId) -> Vec<Step> {
 }
 
 /// The [shown steps](list_shown_steps), or else the related timeline entries from before the response.
-pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow> {
+pub fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow> {
     let (written, impact) = (list_shown_steps(state, hypothesis.id), RetractionImpact::of(state));
     if !written.is_empty() {
         let mut cites =

@@ -32,14 +32,14 @@ pub struct Trigger {
     /// A timeline entry about the same event, whose mark this one replaces.
     pub entry: Option<TimelineEntryId>,
     /// When the steps were last written.
-    pub(crate) recorded: Micros,
+    pub recorded: Micros,
     /// The Markdown of the step.
-    pub(crate) text: String,
+    pub text: String,
 }
 
 impl Trigger {
     /// Whether a change with this time and text is the trigger itself.
-    pub(crate) fn is_same_change(&self, state: &State, at: Micros, text: &str) -> bool {
+    pub fn is_same_change(&self, state: &State, at: Micros, text: &str) -> bool {
         self.at.secs() == at.secs()
             || differ_by_rounding(state, self.at, at) && are_alike(&self.text, text)
     }
@@ -82,7 +82,7 @@ pub fn list_triggers(state: &State) -> Vec<Trigger> {
 }
 
 /// When it happened. Only a trigger takes the time of an entry, since other steps cite one as context.
-pub(crate) fn find_step_time(state: &State, step: &Step) -> Option<Micros> {
+pub fn find_step_time(state: &State, step: &Step) -> Option<Micros> {
     if step.at.is_some() || step.role != StepRole::Trigger {
         return step.at;
     }

@@ -429,7 +429,7 @@ fn queries_metric(action: &Action, source: &str, query: &Query) -> bool {
 }
 
 /// Short windows need a finer step than the one recorded with the metric.
-pub(crate) fn is_metric(effect: &Effect, spec: &QuerySpec) -> bool {
+pub fn is_metric(effect: &Effect, spec: &QuerySpec) -> bool {
     match (&effect.ask, spec) {
         (
             QuerySpec::PromqlRange { text, step_secs: coarsest, .. },

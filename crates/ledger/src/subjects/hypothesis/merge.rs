@@ -49,7 +49,7 @@ impl State {
     }
 
     /// Like [`Self::list_absorbed`], followed by those that they had absorbed.
-    pub(crate) fn list_all_absorbed(&self, id: HypothesisId) -> Vec<HypothesisId> {
+    pub fn list_all_absorbed(&self, id: HypothesisId) -> Vec<HypothesisId> {
         let mut all = self.list_absorbed(id);
         let mut next = 0;
         while let Some(&absorbed) = all.get(next) {

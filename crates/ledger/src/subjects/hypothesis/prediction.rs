@@ -50,7 +50,7 @@ pub struct PredictionScore {
 
 impl State {
     /// A prediction's text in Markdown. One as short as "falls" gets the title of its query.
-    pub(crate) fn describe_prediction(&self, prediction: &Prediction) -> String {
+    pub fn describe_prediction(&self, prediction: &Prediction) -> String {
         let run = prediction.run.and_then(|id| self.find_run(id));
         match run.filter(|_| prediction.text.split_whitespace().count() <= MAX_TERSE_WORDS) {
             Some(run) => {

@@ -97,10 +97,7 @@ impl State {
         self.report_field(field).map(|written| written.text.as_str())
     }
 
-    pub(crate) fn report_field_mut(
-        &mut self,
-        field: ReportField,
-    ) -> &mut Option<Arc<AuthoredText>> {
+    pub fn report_field_mut(&mut self, field: ReportField) -> &mut Option<Arc<AuthoredText>> {
         let report = Arc::make_mut(&mut self.report);
         match field {
             ReportField::Title => &mut report.title,
@@ -145,7 +142,7 @@ fn are_key_figures(text: &str) -> bool {
     figures.is_some_and(|figures| figures.len() <= MAX_KEY_FIGURES)
 }
 
-pub(crate) fn parse_key_figure(line: &str) -> Option<(&str, &str)> {
+pub fn parse_key_figure(line: &str) -> Option<(&str, &str)> {
     let (value, label) = line.split_once('|')?;
     Some((value.trim(), label.trim()))
         .filter(|(value, label)| !value.is_empty() && !label.is_empty())

@@ -11,14 +11,14 @@ use ledger::model::command::{
 use ledger::model::event::{
     EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
 };
-use ledger::model::publication::restore_edition;
+use ledger::model::publication::{Appendix, restore_edition};
 use ledger::model::webhook::WEBHOOK_LABEL;
-use ledger::post_mortem::report::Content;
-use ledger::post_mortem::{Appendix, NumberPoints, build_report, draft_for_customers};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{
     ImpactPeriod, find_key_times, find_onset_of, list_fixes, list_impact_periods, milestone_times,
 };
+use report::model::Content;
+use report::{NumberPoints, build_report, draft_for_customers};
 
 /// The trigger, ten minutes before the incident is opened.
 fn after_trigger(secs: i64) -> Micros {

@@ -10,9 +10,9 @@ use ledger::model::command::{
 };
 use ledger::model::event::{EntryType, Milestone, Occurred, Precision, TimelineEntryKind};
 use ledger::rules::steps::{Step, StepRole};
-use ledger::timeline::{Axis, Lanes};
-use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
-use ledger::view::timeline_list::{EntryRow, listed_items, timeline_strip, timeline_view};
+use views::timeline::{TimelineParams, WIDTH, draw_incident};
+use views::timeline_drawing::{Axis, Lanes};
+use views::timeline_list::{EntryRow, listed_items, timeline_strip, timeline_view};
 
 const H1: HypothesisId = HypothesisId(1);
 

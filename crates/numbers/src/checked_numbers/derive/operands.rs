@@ -2,11 +2,11 @@
 
 use crate::checked_numbers::index::{Index, Kind};
 use crate::checked_numbers::{Entry, NumberMatch};
-use api::numbers::NumberStatus;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
 use evidence::display::format_rounded;
 use ledger::id::EvidenceId;
+use service_types::numbers::NumberStatus;
 use std::sync::Arc;
 
 /// How many numbers on each side may be operands. It keeps the work linear in a long text.

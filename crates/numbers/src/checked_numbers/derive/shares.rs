@@ -3,8 +3,8 @@
 //! For example, the evidence confirms 137 and 619. In `137 of 619 failed (32%)`, the share is 22.1%.
 
 use crate::checked_numbers::{Entry, NumberMatch, describe_value};
-use api::numbers::{NumberStatus, Origin};
 use claims::unit::Unit;
+use service_types::numbers::{NumberStatus, Origin};
 
 /// People cut off the digits of a percentage as often as they round them.
 const MARGIN_POINTS: f64 = 1.0;

@@ -4,10 +4,9 @@ use super::builder::{Builder, Field};
 use super::echoes::Echoes;
 use super::{Index, Kind, Value};
 use crate::checked_numbers::subject::Subject;
-use analysis_base::framework::selection::{may_have_hits, step_of};
-use analysis_base::framework::series_citations::SEPARATOR;
-use analysis_base::framework::views::Numbers;
-use api::analyses::{AnalysisResult, Draft};
+use analysis::framework::selection::{may_have_hits, step_of};
+use analysis::framework::series_citations::SEPARATOR;
+use analysis::framework::views::Numbers;
 use claims::unit::Unit;
 use evidence::query::Query;
 use evidence::query::promql::{
@@ -17,6 +16,7 @@ use evidence::reading::{Data, Headline, Line, Reading, Series, Total};
 use evidence::responses::tool_reply::fit_query;
 use ledger::id::EvidenceId;
 use serde_json::Value as Json;
+use service_types::analyses::{AnalysisResult, Draft};
 use std::collections::HashMap;
 use std::sync::Arc;
 

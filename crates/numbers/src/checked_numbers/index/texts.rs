@@ -43,7 +43,7 @@ impl Index {
             return Ok(builder.finish(evidence, ""));
         }
         builder.add_analysis(analysis);
-        if analysis.reader.name == api::traces::NAME {
+        if analysis.reader.name == service_types::traces::NAME {
             let traces = read_traces(&mut input)?;
             let (columns, rows) = list_span_times(&traces);
             builder.add_rows("Spans", &columns, rows);

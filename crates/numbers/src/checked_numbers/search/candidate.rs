@@ -4,11 +4,11 @@ use super::statistics::Statistic;
 use crate::calculation::Provenance;
 use crate::checked_numbers::NumberMatch;
 use crate::checked_numbers::index::{Column, Index, Kind, Value, WordMask, join};
-use analysis_base::framework::series_citations::split_name;
-use api::numbers::{NumberStatus, Offer, Origin};
+use analysis::framework::series_citations::split_name;
 use claims::measurement::{Measurement, extract};
 use claims::unit::Dimension;
 use evidence::display::format_rounded;
+use service_types::numbers::{NumberStatus, Offer, Origin};
 
 /// Why a value does not confirm a number, even if it matches. Later variants weigh more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

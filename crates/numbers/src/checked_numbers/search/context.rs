@@ -12,7 +12,7 @@ use super::spelling::Spelling;
 use super::statistics::{self, Statistic};
 use crate::checked_numbers::index::{Column, Index, Kind, NameId, Stems, Value, WordMask};
 use crate::checked_numbers::subject::Mention;
-use analysis_base::framework::series_citations::Pin;
+use analysis::framework::series_citations::Pin;
 use claims::measurement::Measurement;
 use claims::tokens::SECS_PER_DAY;
 use claims::unit::{Dimension, Unit};

@@ -17,10 +17,10 @@ use super::candidate::{Candidate, Doubt};
 use super::context::{SearchContext, Unrated};
 use super::statistics::Statistic;
 use crate::checked_numbers::index::{Column, Kind, NameId};
-use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
 use claims::wording::{Role, SUM_WORDS};
+use service_types::numbers::Origin;
 
 /// The same query with another step gives samples that differ by about this share.
 const SAMPLE_MARGIN: f64 = 0.02;

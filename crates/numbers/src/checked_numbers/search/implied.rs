@@ -15,10 +15,10 @@ use super::context::{SearchContext, has_more};
 use super::conversion::Conversion;
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind, Value, join};
-use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::Unit;
 use claims::wording::Role;
+use service_types::numbers::Origin;
 
 /// Among more rows or series, some combination gives nearly any number.
 const MAX_COMBINED: usize = 12;

@@ -17,7 +17,7 @@ use super::context::{SearchContext, has_more};
 use super::conversion::Conversion;
 use super::statistics::Derived;
 use crate::checked_numbers::index::{Column, Kind, NameId, Value, WordMask};
-use analysis_base::framework::series_citations::Pin;
+use analysis::framework::series_citations::Pin;
 use claims::measurement::Measurement;
 use claims::tokens::SECS_PER_DAY;
 use claims::unit::{Dimension, Unit};

@@ -6,7 +6,7 @@
 
 use super::context::has_more;
 use crate::checked_numbers::index::{Index, NameId};
-use analysis_base::framework::series_citations::split_name;
+use analysis::framework::series_citations::split_name;
 use claims::names::{find_name, read_value};
 use claims::wording::Wording;
 use std::collections::{BTreeSet, HashMap};

@@ -4,12 +4,12 @@
 use super::rates::{DERIVED, QUOTED, Rates, find_outcome};
 use super::{cite, index_file, index_response};
 use crate::load_text;
-use api::numbers::NumberStatus;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use numbers::checked_numbers::{Check, Cited};
 use serde::Deserialize;
+use service_types::numbers::NumberStatus;
 use std::collections::BTreeMap;
 
 const TRUE: &str = "all true";

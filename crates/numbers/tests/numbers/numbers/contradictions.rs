@@ -3,9 +3,9 @@
 use super::meaning::{assert_outcomes, cite_input, cite_text};
 use super::{cite, index_series};
 use crate::load;
-use api::numbers::{NumberStatus, TracedNumber};
 use ledger::id::EvidenceId;
 use numbers::checked_numbers::{Check, Cited};
+use service_types::numbers::{NumberStatus, TracedNumber};
 
 /// Each sentence has the value that contradicts one of its numbers, or an empty text.
 #[track_caller]

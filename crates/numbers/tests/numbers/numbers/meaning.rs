@@ -2,12 +2,12 @@
 
 use super::{cite, index_file, index_response, index_series};
 use crate::load;
-use api::numbers::{NumberStatus, Reason, TracedNumber};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use numbers::checked_numbers::{Check, Cited};
 use serde_json::json;
+use service_types::numbers::{NumberStatus, Reason, TracedNumber};
 
 pub fn cite_text(text: impl AsRef<[u8]>) -> Cited {
     cite([index_file(EvidenceId(1), text.as_ref())])

@@ -1,7 +1,7 @@
 //! Scores the check on true numbers, and on wrong ones that are made from them.
 
-use api::numbers::{NumberStatus, Reason};
 use numbers::checked_numbers::{Check, Cited};
+use service_types::numbers::{NumberStatus, Reason};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

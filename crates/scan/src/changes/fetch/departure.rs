@@ -1,8 +1,8 @@
 //! A health signal that has left the normal value which its software documents.
 
-use api::changes::MetricShift;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+use service_types::changes::MetricShift;
 
 /// What a health signal is about. The signals of one concern share a line. An earlier concern can
 /// account for a later one.

@@ -2,13 +2,13 @@
 
 use super::departure::Departure;
 use super::request::ScanRequest;
-use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
 use evidence::display::format_count;
 use evidence::query::Query;
 use evidence::reading::{Cell, Headline, Reading, Reason, Remark};
 use evidence::time::Micros;
 use evidence::values::number::Number;
 use serde::{Deserialize, Serialize};
+use service_types::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
 
 const COLUMNS: [&str; 6] = ["lead", "where", "before", "after", "began", "query"];
 

@@ -1,19 +1,17 @@
 //! What a scan compares, and how it is recorded.
 
 use super::promql::{is_identifier, join_matchers};
-use analysis_base::framework::registry::{Source, refuse};
-use analysis_base::framework::scan_scope::{
-    OPERATION, check_matchers, resolve_scope, resolve_windows,
-};
-use api::analyses::QueryRequest;
-use api::changes::Windows;
-use api::error::ApiError;
+use analysis::framework::registry::{Source, refuse};
+use analysis::framework::scan_scope::{OPERATION, check_matchers, resolve_scope, resolve_windows};
 use evidence::query::promql::quote;
 use evidence::query::{Query, SCAN, SettingError, Statement};
 use evidence::telemetry::LabelRole;
 use evidence::time::Window;
 use ledger::model::state::State;
 use ledger::rules::scope::Scope;
+use service_types::analyses::QueryRequest;
+use service_types::changes::Windows;
+use service_types::error::ApiError;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScanRequest {

@@ -3,8 +3,8 @@
 use super::client::Range;
 use super::labels::Labels;
 use super::series::{Points, Series};
-use api::changes::Windows;
 use evidence::time::{Micros, Window};
+use service_types::changes::Windows;
 use std::collections::BTreeMap;
 
 /// The samples per series that a scan aims for, in both windows together.

@@ -17,13 +17,13 @@ mod tests;
 use super::announcements;
 use super::events::sort_events;
 use super::titles::find_service;
-use analysis_base::log_explorer::LogScope;
-use analysis_base::log_explorer::kubernetes::{ClusterEvent, ClusterLines};
-use api::changes::{Event, EventKind, Instance, Scan, ScanStatus};
-use api::explore::LineRef;
 use evidence::display::format_count;
 use evidence::telemetry::normalize_service;
 use evidence::time::{Micros, Window};
+use log_explorer::LogScope;
+use log_explorer::kubernetes::{ClusterEvent, ClusterLines};
+use service_types::changes::{Event, EventKind, Instance, Scan, ScanStatus};
+use service_types::explore::LineRef;
 
 /// Routine changes, such as scaling, count from this long before the window, as they do in metrics.
 const NEAR_SECS: i64 = 900;

@@ -22,13 +22,13 @@ use crate::changes::fetch::series::Series;
 use crate::changes::interpret::catalog::{Expectation, Figure, Normal};
 use crate::changes::interpret::clusters::keep_cluster_labels;
 use crate::changes::interpret::listing::{Listing, SizedMetric};
-use api::changes::MetricShift;
 use check::Check;
 use evidence::query::promql::has_matcher_on;
 use evidence::telemetry::shorten_instance;
 use evidence::time::Micros;
 use file_readers::input::text::join_names;
 use history::{History, Interval, Subject};
+use service_types::changes::MetricShift;
 use std::collections::{BTreeMap, BTreeSet};
 use total::Total;
 

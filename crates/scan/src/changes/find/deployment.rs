@@ -1,8 +1,8 @@
 //! Finds the revision that a stack trace comes from, among the deploys that scans have found.
 
-use api::changes::Event;
-use api::files::Deployment;
 use evidence::time::Micros;
+use service_types::changes::Event;
+use service_types::files::Deployment;
 use std::collections::BTreeSet;
 
 /// The revision at `at` of the service in the first of `clues` that names exactly one.
@@ -30,7 +30,7 @@ fn mark_words(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::changes::EventKind;
+    use service_types::changes::EventKind;
 
     #[test]
     fn the_named_service_has_the_revision_of_its_last_deploy() {

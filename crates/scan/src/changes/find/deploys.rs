@@ -17,9 +17,9 @@ use crate::changes::fetch::series::Series;
 use crate::changes::interpret::identity::RELAYED_SERVICE_LABELS;
 use crate::changes::interpret::listing::Listing;
 use crate::changes::interpret::spacing::find_scrape_interval;
-use api::changes::{Event, EventKind, LabelChange};
 use evidence::telemetry::{LabelRole, POD_SUFFIX, Roles, VERSION_WORDS};
 use evidence::time::Micros;
+use service_types::changes::{Event, EventKind, LabelChange};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Queries group by the version labels, so this limit keeps the queries short.

@@ -19,10 +19,10 @@ use crate::changes::fetch::promql::{join_matchers, match_labels, select};
 use crate::changes::fetch::series::{Series, round};
 use crate::changes::interpret::directory::address::Address;
 use crate::changes::interpret::directory::find_versioned_app;
-use api::changes::{Event, EventKind, Instance};
 use evidence::display::format_count;
 use evidence::telemetry::{is_stateful_pod, normalize_service};
 use evidence::time::Micros;
+use service_types::changes::{Event, EventKind, Instance};
 use std::collections::BTreeSet;
 
 /// Events of one kind and subject that follow within this time are one change.

@@ -13,10 +13,10 @@ use crate::changes::fetch::promql::{NAME_LABEL, select};
 use crate::changes::fetch::samples::divide_up;
 use crate::changes::fetch::series::Series;
 use crate::changes::interpret::listing::{BulkQuery, Listing};
-use api::changes::{Event, EventKind};
 use evidence::display::{format_count, format_value};
 use evidence::query::promql::quote;
 use evidence::time::Micros;
+use service_types::changes::{Event, EventKind};
 use std::collections::BTreeSet;
 
 /// Words in the names of metrics that report a setting, beyond the limits that the catalog knows.

@@ -2,11 +2,11 @@
 
 use crate::changes::interpret::clusters::find_main_service;
 use crate::changes::interpret::directory::address::{find_instance, name_instance};
-use analysis_base::log_explorer::settings::Origin;
-use api::changes::Instance;
-use api::explore::LogLine;
 use evidence::telemetry::{FieldRole, Roles, normalize_service};
 use file_readers::logs::record;
+use log_explorer::settings::Origin;
+use service_types::changes::Instance;
+use service_types::explore::LogLine;
 
 /// More would not fit beside a title.
 const MAX_NAMED_INSTANCES: usize = 3;

@@ -12,21 +12,7 @@ use super::settings;
 use super::trend::clear_cut_trend;
 use crate::changes::interpret::clusters::find_logging_member;
 use crate::changes::interpret::directory::address::find_instance;
-use analysis_base::framework::registry::Context;
-use analysis_base::log_explorer::kubernetes::ClusterLines;
-use analysis_base::log_explorer::settings::{NoticedChange, load_setting_lines, mask_message};
-use analysis_base::log_explorer::{
-    Members, describe_members, describe_missing, find_comparison, load_gap_counts, read,
-};
-use api::changes::{
-    ChangedSetting, ChangesView, Event, EventKind, FieldLead, Instance, PatternLead, Scan,
-    ScanKind, ScanStatus, UNHEALTHY_BASELINE, Windows,
-};
-use api::error::ApiError;
-use api::explore::{
-    Baseline, Change, Condition, Content, Exploration, FieldsView, Filter, PatternRow,
-    PatternsView, Selection, Severity, Status, Task,
-};
+use analysis::framework::registry::Context;
 use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::secrets::{is_secret_name, mask};
@@ -34,6 +20,20 @@ use evidence::telemetry::{FieldRole, normalize_service};
 use file_readers::logs::http::is_method;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
+use log_explorer::kubernetes::ClusterLines;
+use log_explorer::settings::{NoticedChange, load_setting_lines, mask_message};
+use log_explorer::{
+    Members, describe_members, describe_missing, find_comparison, load_gap_counts, read,
+};
+use service_types::changes::{
+    ChangedSetting, ChangesView, Event, EventKind, FieldLead, Instance, PatternLead, Scan,
+    ScanKind, ScanStatus, UNHEALTHY_BASELINE, Windows,
+};
+use service_types::error::ApiError;
+use service_types::explore::{
+    Baseline, Change, Condition, Content, Exploration, FieldsView, Filter, PatternRow,
+    PatternsView, Selection, Severity, Status, Task,
+};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use totals::Counted;

@@ -11,8 +11,8 @@ use super::scrapes::{AddressPeriod, Scrapes};
 use super::search::Search;
 use super::titles::{Untitled, Variant};
 use crate::changes::fetch::client::Client;
-use api::changes::EventKind;
 use evidence::time::{Micros, Window};
+use service_types::changes::EventKind;
 use std::collections::BTreeSet;
 
 /// A pod has 30 s to shut down by default, and its successor must be scheduled. After a longer

@@ -9,14 +9,14 @@
 //! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
 
 use super::line_origin::{find_origin, name_hosts};
-use analysis_base::log_explorer::settings::{
+use evidence::display::format_count;
+use evidence::time::Micros;
+use log_explorer::settings::{
     Assignment, LoggedNotice, NoticedChange, Origin, SettingLines, find_startup_secs,
     list_noticed_changes, read_assignments, read_notice,
 };
-use api::changes::{Event, EventKind, Instance};
-use api::explore::Severity;
-use evidence::display::format_count;
-use evidence::time::Micros;
+use service_types::changes::{Event, EventKind, Instance};
+use service_types::explore::Severity;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Instances poll for a change, commonly at up to five minutes.

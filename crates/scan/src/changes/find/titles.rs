@@ -3,10 +3,10 @@
 use crate::changes::interpret::directory::address::{find_instance, name_instance};
 use crate::changes::interpret::directory::{find_only, shorten_instance, strip_port};
 use crate::changes::interpret::identity::is_named_after;
-use api::changes::{Event, EventKind, Instance};
 use evidence::telemetry::{is_stateful_pod, workload_of_pod};
 use evidence::time::{Micros, Window};
 use file_readers::input::text::before;
+use service_types::changes::{Event, EventKind, Instance};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// More would not fit on one line.

@@ -1,8 +1,8 @@
 //! Tells whether the lines of a log pattern have stopped.
 
-use api::changes::{PatternLead, Windows};
-use api::explore::{Change, PatternRow, Severity};
 use evidence::time::Micros;
+use service_types::changes::{PatternLead, Windows};
+use service_types::explore::{Change, PatternRow, Severity};
 
 /// A pattern counts as steady if it averages at least one line in 20 seconds. A rarer pattern can
 /// pause for minutes by chance.

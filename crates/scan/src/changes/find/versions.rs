@@ -13,9 +13,9 @@ use crate::changes::fetch::client::{Client, Range};
 use crate::changes::fetch::labels::{Labels, is_named};
 use crate::changes::fetch::promql::{join_with_or, tag, write_label};
 use crate::changes::fetch::series::Series;
-use api::changes::{Event, LabelChange};
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
+use service_types::changes::{Event, LabelChange};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Beside the pod, these may name an instance.

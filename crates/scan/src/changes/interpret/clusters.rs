@@ -9,10 +9,10 @@ use super::directory::address::find_instance;
 use super::listing::Listing;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::samples::Samples;
-use analysis_base::framework::membership::{
+use analysis::framework::membership::{
     LOGGED_SERVICE, MEMBER_PREFIXES, NAMING_LABELS, STORAGE_PREFIX, is_cluster_label,
 };
-use api::changes::Instance;
+use service_types::changes::Instance;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -14,8 +14,8 @@ use super::catalog::{Entry, Meaning, Peer};
 use super::identity::{RELAYED_SERVICE_LABELS, is_named_after};
 use super::member::Member;
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
-use api::changes::{Instance, Signal};
 use evidence::telemetry::{LabelRole, normalize_service, parse_ip, workload_of_pod};
+use service_types::changes::{Instance, Signal};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(in crate::changes) use evidence::telemetry::{shorten_instance, strip_port};

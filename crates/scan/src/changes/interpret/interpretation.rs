@@ -16,13 +16,13 @@ use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::report::Report;
 use crate::changes::fetch::request::ScanRequest;
 use crate::changes::fetch::samples::{Raw, Samples};
-use analysis_base::framework::registry::{Context, with_details};
-use api::analyses::AnalysisResult;
-use api::changes::{CustomEntry, Interpretation, NamedService};
-use api::error::ApiError;
+use analysis::framework::registry::{Context, with_details};
 use evidence::display::format_count;
 use file_readers::input::text::truncate;
 use ledger::id::EvidenceId;
+use service_types::analyses::AnalysisResult;
+use service_types::changes::{CustomEntry, Interpretation, NamedService};
+use service_types::error::ApiError;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

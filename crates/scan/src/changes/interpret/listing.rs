@@ -9,12 +9,12 @@ use crate::changes::fetch::promql::{
     WORKLOAD_LABEL, add_workload, join_matchers, join_with_or, select, select_all, tag, write_label,
 };
 use crate::changes::fetch::series::{Series, round};
-use api::changes::Windows;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::telemetry::{LabelRole, Roles};
 use evidence::time::Window;
 use serde::Deserialize;
+use service_types::changes::Windows;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Keeps a list of names well below the longest query.

@@ -14,7 +14,7 @@ use super::member::{Measure, Member, Values};
 use super::share::{Share, ShareReader};
 use crate::changes::fetch::labels::find_first;
 use crate::changes::fetch::samples::{Grid, Raw, Samples};
-use api::changes::SignalKind;
+use service_types::changes::SignalKind;
 
 /// Kubernetes gives a pod 30 s to terminate, and a scrape or two pass until its series end.
 const TERMINATION_SECS: i64 = 90;

@@ -18,8 +18,8 @@ use super::reading::{Reader, Reading};
 use super::share::drop_labels;
 use crate::changes::fetch::labels::{Labels, find_first};
 use crate::changes::fetch::samples::{Grid, Samples};
-use api::changes::{Messages, SignalKind};
 use evidence::telemetry::LabelRole;
+use service_types::changes::{Messages, SignalKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

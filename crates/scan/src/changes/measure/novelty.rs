@@ -6,7 +6,7 @@
 use crate::changes::fetch::samples::Slots;
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::Track;
-use api::changes::SignalKind;
+use service_types::changes::SignalKind;
 
 /// An operation that is called less often can be missing from a baseline by chance.
 const MIN_CALLS: f64 = 30.0;

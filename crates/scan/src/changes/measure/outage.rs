@@ -5,7 +5,7 @@
 
 use crate::changes::fetch::samples::Grid;
 use crate::changes::interpret::track::Track;
-use api::changes::{STANDS_OUT, SignalKind};
+use service_types::changes::{STANDS_OUT, SignalKind};
 use std::collections::BTreeSet;
 
 /// Twice the score needed to stand out, so that an outage outweighs the slow requests of the

@@ -21,10 +21,10 @@ use super::novelty::find_new_operation;
 use crate::changes::fetch::samples::{Grid, Slots};
 use crate::changes::interpret::member::{Measure, Member, Values};
 use crate::changes::interpret::track::{Track, combine};
-use api::changes::SignalKind;
 use evidence::reading::onset::{self, Levels};
 use evidence::time::Micros;
 use floor::SharedFloors;
+use service_types::changes::SignalKind;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

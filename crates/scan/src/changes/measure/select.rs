@@ -10,7 +10,7 @@ use crate::changes::fetch::samples::Grid;
 use crate::changes::interpret::catalog::{Meaning, guess};
 use crate::changes::interpret::member::{Measure, Member};
 use crate::changes::interpret::track::{Key, Track};
-use api::changes::{STANDS_OUT, SignalKind};
+use service_types::changes::{STANDS_OUT, SignalKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 // These limits keep a report below a few megabytes.

@@ -12,8 +12,8 @@ use crate::changes::fetch::samples::Grid;
 use crate::changes::interpret::catalog::{Meaning, Unit, guess};
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::Track;
-use api::changes::{Messages, SignalKind};
 use evidence::values::statistics::median;
+use service_types::changes::{Messages, SignalKind};
 use std::ops::Range;
 
 /// Work is judged steady by the minute, and a shorter pause is no stop.

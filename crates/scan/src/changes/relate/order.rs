@@ -20,8 +20,10 @@ pub(in crate::changes) use changed::CLOCK_SECS;
 
 use super::services::row::Rows;
 use super::services::{Findings, Times};
-use api::changes::{Answer, Event, OrderOfEvents, PatternLead, Service, ServicesView, Start};
 use evidence::time::Window;
+use service_types::changes::{
+    Answer, Event, OrderOfEvents, PatternLead, Service, ServicesView, Start,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// More would not fit on a laptop's screen beneath the alert. The changes before an origin are extra.

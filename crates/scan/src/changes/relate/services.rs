@@ -29,11 +29,11 @@ pub(in crate::changes) use times::Times;
 
 use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED};
 use crate::changes::word::wording::{Wording, write_sentence};
-use api::changes::{
-    Event, Instance, PatternLead, Service, ServiceState, ServicesView, Signal, SignalKind,
-};
 use row::{Row, Rows};
 use sentences::Fact;
+use service_types::changes::{
+    Event, Instance, PatternLead, Service, ServiceState, ServicesView, Signal, SignalKind,
+};
 
 /// A signal that scores less is not listed.
 const MIN_SCORE: f64 = MOVED * DETAIL_WEIGHT;

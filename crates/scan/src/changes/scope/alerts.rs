@@ -6,7 +6,7 @@
 use super::target_list::list_namespace_hints;
 use super::{MAX_SERVICES_OF_TEAM, MAX_TARGETS_READ_WHOLE};
 use crate::changes::fetch::labels::{Labels, find_first};
-use analysis_base::framework::places::find_stage;
+use analysis::framework::places::find_stage;
 use evidence::telemetry::{
     LabelRole, PRODUCTION, Roles, is_place_label, list_reported_services, normalize_service,
     shorten_instance, suggests_place, workload_of_pod,

@@ -9,7 +9,7 @@ use super::{ScopeFinder, ScopeSearch};
 use crate::changes::fetch::client::Client;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::is_identifier;
-use analysis_base::framework::places::find_stage;
+use analysis::framework::places::find_stage;
 use evidence::reading::Reason;
 use evidence::telemetry::{LabelRole, PRODUCTION, parse_stage, suggests_place};
 use ledger::rules::scope::{Place, Scope, match_values};

@@ -4,7 +4,7 @@ use super::{ScopeSearch, choose_edges};
 use crate::changes::fetch::client::{Client, Request, explain};
 use crate::changes::fetch::labels::{Labels, find_first};
 use crate::changes::fetch::promql::{is_identifier, join_matchers, select};
-use analysis_base::framework::places::find_stage;
+use analysis::framework::places::find_stage;
 use evidence::reading::Reason;
 use evidence::telemetry::{
     LabelRole, Roles, is_place_label, is_proxy_name, normalize_service, shorten_instance,

@@ -4,9 +4,7 @@
 //! own time and belongs to no service.
 
 use crate::changes::relate::CLOCK_SECS;
-use analysis_base::framework::registry::EvidenceStore;
-use api::changes::{Answer, Event, EventKind, NAME, Sentence, Target};
-use api::error::ApiError;
+use analysis::framework::registry::EvidenceStore;
 use evidence::display::{format_count, shorten};
 use evidence::query::code::{abbreviate, field};
 use evidence::query::{Query, Statement};
@@ -15,6 +13,8 @@ use evidence::secrets::mask;
 use evidence::time::{Micros, Window};
 use ledger::model::state::Evidence;
 use ledger::rules::find_onset_of;
+use service_types::changes::{Answer, Event, EventKind, NAME, Sentence, Target};
+use service_types::error::ApiError;
 use std::collections::BTreeSet;
 
 /// A pipeline commonly builds and ships a commit within this time.

@@ -3,9 +3,9 @@
 
 use super::Details;
 use crate::changes::relate::services::draft_clause;
-use api::analyses::Draft;
-use api::changes::{Event, ScanKind, Service, quote_text};
 use ledger::id::EvidenceId;
+use service_types::analyses::Draft;
+use service_types::changes::{Event, ScanKind, Service, quote_text};
 
 #[derive(Default)]
 struct Drafts(Vec<Draft>);

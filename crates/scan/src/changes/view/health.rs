@@ -2,10 +2,10 @@
 
 use crate::changes::fetch::departure::Departure;
 use crate::changes::fetch::report::Report;
-use api::changes::{ChangesView, Scan, Signal, Target};
 use evidence::query::promql::has_matcher_on;
 use file_readers::input::text::join_names;
 use ledger::id::EvidenceId;
+use service_types::changes::{ChangesView, Scan, Signal, Target};
 
 /// A departure, and where a scan has recorded it.
 pub struct HealthLead {

@@ -4,10 +4,10 @@
 use super::{Report, ScanRequest, timeline};
 use crate::changes::EarlierSearch;
 use crate::changes::relate::Origin;
-use analysis_base::framework::registry::Context;
-use api::changes::{Event, EventKind, Scan, Start};
-use api::error::ApiError;
+use analysis::framework::registry::Context;
 use evidence::time::Window;
+use service_types::changes::{Event, EventKind, Scan, Start};
+use service_types::error::ApiError;
 use std::collections::BTreeSet;
 
 /// Two scans may date one change this far apart, beyond its uncertainty.

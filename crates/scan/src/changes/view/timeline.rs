@@ -2,13 +2,13 @@
 
 use crate::changes::find::events::sort_events;
 use crate::changes::find::titles::list_titles;
-use api::changes::{Event, EventKind};
 use evidence::time::{Micros, Window};
 use file_readers::input::text::truncate;
 use ledger::id::AnyId;
 use ledger::model::event::{Cite, EntryType, TimelineEntryKind};
 use ledger::model::state::State;
 use ledger::text::escape_markdown;
+use service_types::changes::{Event, EventKind};
 
 /// As far as a scan looks for deploys.
 const LOOKBACK_SECS: i64 = 86_400;

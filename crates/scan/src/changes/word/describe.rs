@@ -20,9 +20,9 @@ use crate::changes::measure::figures::{Answer, Figure, STORED_DIGITS, Statistic,
 use crate::changes::measure::query::{Part, write_query};
 use crate::changes::measure::score::{MOVED, Scored, weigh_kind};
 use crate::changes::measure::stopped::Stop;
-use api::changes::{MetricShift, Signal, SignalKind};
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
+use service_types::changes::{MetricShift, Signal, SignalKind};
 use std::collections::BTreeSet;
 
 /// More make a scope hard to read. The query has them all.

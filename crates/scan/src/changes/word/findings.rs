@@ -2,7 +2,7 @@
 
 use crate::changes::measure::describer::Describer;
 use crate::changes::measure::select::{Choice, Selection};
-use api::changes::{MetricShift, Signal};
+use service_types::changes::{MetricShift, Signal};
 use std::collections::BTreeSet;
 
 const MAX_SIMILAR: usize = 5;

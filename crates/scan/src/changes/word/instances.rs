@@ -10,8 +10,8 @@ use crate::changes::measure::describer::Describer;
 use crate::changes::measure::figures::{Answer, STORED_DIGITS, Statistic, round_to_digits};
 use crate::changes::measure::outage::{OUTAGE_SCORE, Outage, find_outage};
 use crate::changes::measure::query::{Part, write_query, write_resets};
-use api::changes::{MetricShift, Signal, SignalKind};
 use evidence::time::Micros;
+use service_types::changes::{MetricShift, Signal, SignalKind};
 
 impl Describer<'_> {
     /// Empty unless the track counts all requests that a service gets.

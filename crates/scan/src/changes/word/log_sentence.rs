@@ -5,12 +5,12 @@
 //! A message without an exception is quoted, so that it does not read as part of the sentence.
 
 use crate::changes::find::trend::has_ended_early;
-use analysis_base::log_explorer::RECORD_MARK;
-use api::changes::{PatternLead, Sentence};
-use api::explore::{Change, PatternRow, Severity};
 use evidence::logs::stack_trace::describe_briefly;
 use evidence::time::Window;
 use file_readers::input::text::shorten_quotation;
+use log_explorer::RECORD_MARK;
+use service_types::changes::{PatternLead, Sentence};
+use service_types::explore::{Change, PatternRow, Severity};
 
 pub fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     let pattern = &lead.pattern;
@@ -105,10 +105,10 @@ fn name_frame(frame: &str) -> String {
 mod tests {
     use super::*;
     use crate::changes::find::trend::{clear_cut_trend, has_stopped};
-    use api::changes::Windows;
-    use api::explore::Tally;
     use evidence::time::Micros;
     use ledger::id::EvidenceId;
+    use service_types::changes::Windows;
+    use service_types::explore::Tally;
 
     fn describe(lead: &PatternLead) -> Sentence {
         super::describe(lead, Window::default())

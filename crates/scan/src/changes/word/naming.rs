@@ -10,9 +10,9 @@ use crate::changes::interpret::catalog::Meaning;
 use crate::changes::interpret::identity::is_address;
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::{Key, Track};
-use api::changes::{Messages, SignalKind};
 use evidence::query::promql::unit_of;
 use evidence::telemetry::normalize_service;
+use service_types::changes::{Messages, SignalKind};
 
 /// More values make a sentence hard to read. The query has them all.
 const MAX_QUALIFIERS: usize = 3;

@@ -6,9 +6,9 @@
 
 use crate::changes::measure::figures::round_to_digits;
 use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED};
-use api::changes::{Messages, MetricShift, Signal, SignalKind};
 use evidence::display::{capitalize, format_count, format_value};
 use evidence::time::{Micros, Window};
+use service_types::changes::{Messages, MetricShift, Signal, SignalKind};
 
 /// Below this many requests, one failure moves a share by over five points, so the sentence also
 /// gives the number of requests.

@@ -3,7 +3,7 @@ use crate::traces::calls::Side;
 use crate::traces::headline::write_headline;
 use crate::traces::signals::list_signals;
 use crate::traces::testing::{TestSpan, read, span};
-use api::changes::{STANDS_OUT, Signal};
+use service_types::changes::{STANDS_OUT, Signal};
 
 const TRACES: i64 = 40;
 

@@ -1,5 +1,5 @@
 use super::*;
-use analysis_base::framework::registry::{Erased, EvidenceStore, Parser, Work};
+use analysis::framework::registry::{Erased, EvidenceStore, Parser, Work};
 use async_trait::async_trait;
 use evidence::query::{Query, Statement};
 use evidence::time::{Micros, TimeContext, Window};

@@ -9,9 +9,9 @@ use crate::traces::calls::{Measure, Sides, Target};
 use crate::traces::compare::Row;
 use crate::traces::headline::{Figures, name_operation, name_topic, read_median, state_time};
 use crate::traces::parts::Share;
-use api::changes::{MetricShift, Signal, SignalKind};
-use api::traces::Timing;
 use evidence::display::{format_count, format_grouped, format_latency, format_share, shorten};
+use service_types::changes::{MetricShift, Signal, SignalKind};
+use service_types::traces::Timing;
 
 /// These two keep a signal's key short, however long the names of spans are.
 const MAX_SCOPE_CHARS: usize = 100;

@@ -2,15 +2,15 @@
 //! each case, and the expected figures follow from its rates: 20 failures among 50 requests are 0.4.
 
 use super::{LIMITS, between, scan_with};
-use api::changes::SignalKind::{
-    Cpu, Down, Errors, Gauge, Lag, Latency, Other, Percentile, Restarts, Saturation, Stopped,
-    Traffic,
-};
-use api::changes::{MetricShift, Signal, SignalKind, Windows};
 use lab::prometheus::Prometheus;
 use regex::Regex;
 use scan::changes::Report;
 use serde_json::Value;
+use service_types::changes::SignalKind::{
+    Cpu, Down, Errors, Gauge, Lag, Latency, Other, Percentile, Restarts, Saturation, Stopped,
+    Traffic,
+};
+use service_types::changes::{MetricShift, Signal, SignalKind, Windows};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::process::Command;

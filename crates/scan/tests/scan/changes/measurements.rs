@@ -2,9 +2,9 @@
 //! series are built with.
 
 use super::{FAULT, START, compare, minutes};
-use api::changes::{Signal, SignalKind};
 use evidence::time::Micros;
 use lab::prometheus::Prometheus;
+use service_types::changes::{Signal, SignalKind};
 use std::fmt::Write;
 
 const STEP_SECS: i64 = 15;

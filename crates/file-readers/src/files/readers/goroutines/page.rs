@@ -4,9 +4,11 @@ use super::{Dump, Dumps, Frame, Series, StackGroup};
 use crate::files::dumps::{self, Changes, MAX_ROWS, downcast};
 use crate::files::readers::thread_dump::Activity;
 use crate::files::report::{FileAnalysis, build_table};
-use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use service_types::thread_dumps::{
+    DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow,
+};
 use std::any::Any;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -4,9 +4,11 @@ use super::thread::Thread;
 use super::{Activity, ContendedLock, Dump, Series, StackGroup, locate_frame, shorten_frame};
 use crate::files::dumps::{self, Changes, MAX_ROWS, downcast};
 use crate::files::report::{FileAnalysis, Report};
-use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use service_types::thread_dumps::{
+    DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow,
+};
 use std::any::Any;
 use std::sync::Arc;
 
@@ -138,7 +140,7 @@ impl dumps::Dump for &Dump {
     }
 }
 
-impl From<Activity> for api::thread_dumps::Activity {
+impl From<Activity> for service_types::thread_dumps::Activity {
     fn from(activity: Activity) -> Self {
         match activity {
             Activity::Waiting => Self::Waiting,

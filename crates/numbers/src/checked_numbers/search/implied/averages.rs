@@ -10,9 +10,9 @@ use super::{find_middle, is_near, list_factors, name_column};
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind};
 use crate::checked_numbers::search::context::SearchContext;
-use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::wording::{Role, Wording};
+use service_types::numbers::Origin;
 
 /// Nobody knows exactly where an author cut a series, so its mean may be off by this share.
 const MEAN_MARGIN: f64 = 0.05;

@@ -12,11 +12,11 @@ use super::{
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind, Value};
 use crate::checked_numbers::search::context::SearchContext;
-use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
 use evidence::display::format_rounded;
 use evidence::values::statistics::median;
+use service_types::numbers::Origin;
 use std::collections::BTreeMap;
 
 /// An author reads the levels of a series off a chart, so a result may be off by this share.

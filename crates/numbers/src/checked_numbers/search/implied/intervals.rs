@@ -6,9 +6,9 @@
 
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::search::context::SearchContext;
-use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::Dimension;
+use service_types::numbers::Origin;
 
 /// Shorter times after `for` or `in` are usually latencies, which the evidence should have.
 const MIN_INTERVAL_SECS: f64 = 10.0;

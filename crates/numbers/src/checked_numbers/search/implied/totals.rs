@@ -7,12 +7,12 @@ use super::{MAX_COMBINED, list_factors, list_meant, list_meant_rows, name_cell, 
 use crate::checked_numbers::describe_value;
 use crate::checked_numbers::index::{Column, Kind, Value};
 use crate::checked_numbers::search::context::SearchContext;
-use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::tokens::Clock;
 use claims::unit::Unit;
 use claims::wording::{Role, SUM_WORDS};
 use evidence::display::format_rounded;
+use service_types::numbers::Origin;
 use std::collections::BTreeMap;
 
 /// In a longer table over time, some consecutive rows add up to nearly any number.

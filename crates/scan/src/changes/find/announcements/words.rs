@@ -1,8 +1,8 @@
 //! Reads what one line says about a change: its kind, the names in it and its revision.
 
-use analysis_base::log_explorer::kubernetes::{DEPLOY_PHRASES, EXIT_PHRASES};
 use evidence::query::code::is_hash;
 use evidence::telemetry::normalize_service;
+use log_explorer::kubernetes::{DEPLOY_PHRASES, EXIT_PHRASES};
 
 /// They show that nothing was deployed, or that a database speaks.
 const DENIALS: [&str; 10] = [

@@ -4,11 +4,11 @@
 //! 10:00 and has no event for its end, so it has not finished.
 
 use super::{Cluster, cite_line};
-use analysis_base::log_explorer::kubernetes::{ClusterEvent, Object, Reason};
-use api::changes::{Event, EventKind};
 use evidence::display::{format_count, format_duration};
 use evidence::telemetry::workload_of_job;
 use evidence::time::Micros;
+use log_explorer::kubernetes::{ClusterEvent, Object, Reason};
+use service_types::changes::{Event, EventKind};
 use std::collections::BTreeMap;
 
 /// A run this short is routine once the job has run another time. A longer one needs two other runs.

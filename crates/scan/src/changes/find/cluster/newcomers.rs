@@ -5,12 +5,12 @@
 
 use super::{Cluster, cite_line};
 use crate::changes::interpret::directory::address::find_instance;
-use analysis_base::log_explorer::kubernetes::ClusterLines;
-use api::changes::{Event, EventKind};
-use api::explore::{LogLine, Severity};
 use evidence::display::format_duration;
 use evidence::telemetry::FieldRole;
 use file_readers::logs::record;
+use log_explorer::kubernetes::ClusterLines;
+use service_types::changes::{Event, EventKind};
+use service_types::explore::{LogLine, Severity};
 
 /// Many programs that run all the time are silent for a few minutes.
 const MIN_SILENCE_SECS: i64 = 600;

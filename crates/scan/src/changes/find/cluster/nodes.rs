@@ -9,11 +9,11 @@
 
 use super::rollouts::Step;
 use super::{Cluster, cite_line};
-use analysis_base::log_explorer::kubernetes::{ClusterEvent, Object, Reason};
-use api::changes::{Event, EventKind};
 use evidence::display::format_count;
 use evidence::telemetry::{normalize_service, workload_of_pod};
 use evidence::time::Micros;
+use log_explorer::kubernetes::{ClusterEvent, Object, Reason};
+use service_types::changes::{Event, EventKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The kubelet reports a cordon with its next status, by default within ten seconds.

@@ -7,9 +7,9 @@
 
 use super::{Cluster, cite_line};
 use crate::changes::find::deploys::find_tag;
-use analysis_base::log_explorer::kubernetes::{ClusterEvent, Object, Reason};
-use api::changes::{Event, EventKind};
 use evidence::display::format_count;
+use log_explorer::kubernetes::{ClusterEvent, Object, Reason};
+use service_types::changes::{Event, EventKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Kubernetes' default deadline for the next step of a rollout.

@@ -1,7 +1,7 @@
 use super::*;
-use analysis_base::log_explorer::kubernetes::{Object, Reason};
-use api::explore::{LogLine, Severity};
 use ledger::id::EvidenceId;
+use log_explorer::kubernetes::{Object, Reason};
+use service_types::explore::{LogLine, Severity};
 
 const WINDOW: Window = Window { start: Micros(1_000_000_000), end: Micros(1_600_000_000) };
 const LINE: LineRef = LineRef { evidence: EvidenceId(9), index: 4 };

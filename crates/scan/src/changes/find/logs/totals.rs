@@ -3,9 +3,9 @@
 //! A pattern's row counts its lines within the window. The window starts at an onset that the metrics
 //! show a little late, and one exception can be in several patterns, such as one for each route.
 
-use api::changes::PatternLead;
-use api::explore::{Severity, Tally};
 use evidence::time::{Micros, Window};
+use service_types::changes::PatternLead;
+use service_types::explore::{Severity, Tally};
 
 /// Lines that were this many times rarer before the window belong to something else, such as a restart.
 const STRAY_RATE_RATIO: f64 = 100.0;

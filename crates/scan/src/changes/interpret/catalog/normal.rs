@@ -4,7 +4,7 @@ use super::{Limit, Unit};
 use crate::changes::fetch::departure::Concern;
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::join_matchers;
-use analysis_base::framework::derived::{Derivation, DerivedMetric};
+use analysis::framework::derived::{Derivation, DerivedMetric};
 use evidence::display::format_value;
 use evidence::telemetry::spellings::list_spellings;
 use serde::Deserialize;

@@ -4,7 +4,7 @@
 //! `web-1.eu.example:8080`, but `web-1.us.example` and `web-1:8081` do not.
 
 use super::{shorten_instance, strip_port};
-use api::changes::Instance;
+use service_types::changes::Instance;
 
 /// A pod, host or IP address, with the domain and the port if it was written with them.
 #[derive(Clone, Copy, Debug)]

@@ -14,7 +14,7 @@ use crate::changes::fetch::samples::Raw;
 use crate::changes::interpret::catalog::{
     Condition, Entry, Meaning, MetricType, can_have_type, escape_name, guess,
 };
-use api::changes::GuessedMetric;
+use service_types::changes::GuessedMetric;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use toml::{Table, Value};

@@ -11,8 +11,8 @@ use crate::changes::fetch::samples::Slots;
 use crate::changes::interpret::catalog::{Unit, guess};
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::{Key, Track};
-use api::changes::SignalKind;
 use evidence::values::statistics::median;
+use service_types::changes::SignalKind;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Nobody notices a request that is this much slower.

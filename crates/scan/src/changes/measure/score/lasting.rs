@@ -6,7 +6,7 @@
 use super::{MOVED, Scale, Scored};
 use crate::changes::fetch::samples::{Grid, Slots};
 use crate::changes::interpret::member::{Measure, Values};
-use api::changes::SignalKind;
+use service_types::changes::SignalKind;
 
 /// A fault often begins this long before its symptom, so a later step may be its mechanism.
 const SETTLED_SECS: i64 = 120;

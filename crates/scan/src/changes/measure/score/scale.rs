@@ -12,8 +12,8 @@ use crate::changes::fetch::samples::{Grid, Slots};
 use crate::changes::interpret::catalog::Meaning;
 use crate::changes::interpret::member::{Measure, Values};
 use crate::changes::interpret::track::Track;
-use api::changes::SignalKind;
 use evidence::values::statistics::median;
+use service_types::changes::SignalKind;
 use std::ops::Range;
 
 /// A level is measured over this time, and at least three samples.

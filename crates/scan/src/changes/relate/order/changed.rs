@@ -10,9 +10,9 @@
 use super::{MAX_IN_GROUP, Viewpoint};
 use crate::changes::relate::services::Times;
 use crate::changes::relate::services::row::Rows;
-use api::changes::{Answer, Event, EventKind, Sentence, Start, StartKind};
 use evidence::telemetry::{LabelRole, normalize_service, workload_of_pod};
 use evidence::time::{Micros, Window};
+use service_types::changes::{Answer, Event, EventKind, Sentence, Start, StartKind};
 use std::collections::BTreeSet;
 
 /// What began a fault is more often before its first episode than before a later one.

@@ -6,8 +6,8 @@
 use crate::changes::find::logs::find_service;
 use crate::changes::relate::services::sentences::describe_signal;
 use crate::changes::word::log_sentence;
-use api::changes::{Answer, EventKind, OrderOfEvents, PatternLead, Signal, SignalKind};
 use evidence::time::Window;
+use service_types::changes::{Answer, EventKind, OrderOfEvents, PatternLead, Signal, SignalKind};
 
 /// Two metrics show one event within this time of each other.
 const SAME_TIME_SECS: i64 = 60;
@@ -101,8 +101,8 @@ fn is_same_outage(change: &Answer, measured: &Answer) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::changes::{Event, MetricShift};
     use evidence::time::Micros;
+    use service_types::changes::{Event, MetricShift};
 
     fn measure(kind: SignalKind, title: &str) -> Signal {
         let shift = MetricShift {

@@ -5,9 +5,9 @@
 
 use super::line::quote_pattern;
 use crate::changes::find::logs::find_service;
-use api::changes::{Answer, PatternLead};
-use api::explore::{PatternRow, Severity};
 use evidence::time::{Micros, Window};
+use service_types::changes::{Answer, PatternLead};
+use service_types::explore::{PatternRow, Severity};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 use super::Viewpoint;
 use super::line::quote_signal;
 use crate::changes::relate::services::row::has_moved;
-use api::changes::{Answer, Service, ServiceState, Signal};
+use service_types::changes::{Answer, Service, ServiceState, Signal};
 
 struct Movement<'a> {
     row: &'a Service,

@@ -1,11 +1,13 @@
 use super::*;
 use crate::changes::relate::build;
-use api::changes::EventKind::{Deploy, Limit, Restart, Setting};
-use api::changes::SignalKind::{Errors, Saturation};
-use api::changes::{EventKind, Group, MetricShift, Signal, SignalKind, StartKind, Windows};
-use api::explore::{Change, PatternRow, Severity, Tally};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use service_types::changes::EventKind::{Deploy, Limit, Restart, Setting};
+use service_types::changes::SignalKind::{Errors, Saturation};
+use service_types::changes::{
+    EventKind, Group, MetricShift, Signal, SignalKind, StartKind, Windows,
+};
+use service_types::explore::{Change, PatternRow, Severity, Tally};
 
 fn at(secs: i64) -> Micros {
     Micros::from_secs(100_000 + secs)

@@ -6,7 +6,7 @@
 
 use super::row::{Row, find_consumed_topic, has_moved};
 use super::sentences::find_own_instance;
-use api::changes::{Signal, SignalKind};
+use service_types::changes::{Signal, SignalKind};
 
 const MAX_CHARTS: usize = 3;
 const CONSUMER_KINDS: [SignalKind; 3] = [SignalKind::Traffic, SignalKind::Errors, SignalKind::Lag];

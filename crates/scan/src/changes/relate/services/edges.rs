@@ -9,7 +9,7 @@
 
 use super::row::{find_callee, find_consumed_topic, find_published_topic, has_moved};
 use crate::changes::measure::score::DETAIL_WEIGHT;
-use api::changes::{Call, Edge, STANDS_OUT, ServicesView, Signal, SignalKind};
+use service_types::changes::{Call, Edge, STANDS_OUT, ServicesView, Signal, SignalKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The rate of steady traffic varies by about a quarter from minute to minute.

@@ -6,9 +6,9 @@
 //! So the signal loses that comparison, and its sentence names `db-01` and ends with "until 10:02".
 
 use super::row::has_moved;
-use api::changes::{Event, EventKind, MetricShift, Signal, SignalKind};
 use evidence::query::promql::{measure_lookback, parse};
 use evidence::time::Micros;
+use service_types::changes::{Event, EventKind, MetricShift, Signal, SignalKind};
 
 /// What is left of a change once it is over, allowing for noise.
 const RECOVERED_SHARE: f64 = 0.05;

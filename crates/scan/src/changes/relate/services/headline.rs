@@ -12,8 +12,10 @@ use super::row::{
     Row, Rows, find_callee, find_consumed_topic, find_published_topic, has_recovered,
 };
 use super::sentences::find_own_instance;
-use api::changes::{Event, EventKind, Instance, Service, ServiceState, Signal, SignalKind};
 use evidence::display::format_count;
+use service_types::changes::{
+    Event, EventKind, Instance, Service, ServiceState, Signal, SignalKind,
+};
 use std::cmp::Reverse;
 
 /// Most faulty releases and settings show within this time.

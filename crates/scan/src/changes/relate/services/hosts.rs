@@ -6,7 +6,7 @@
 //! For example, a trace shows a call to `mail-02.prod`, which is an address of an instance of `mail`.
 //! It then counts as a call to `mail`.
 
-use api::changes::{Event, Instance, Signal};
+use service_types::changes::{Event, Instance, Signal};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The services that have each name or address.

@@ -16,7 +16,7 @@
 use super::headline::{JUST_BEFORE_SECS, list_changed_dependencies};
 use super::row::{Row, Rows, has_moved};
 use crate::changes::measure::score::DETAIL_WEIGHT;
-use api::changes::{Call, STANDS_OUT, ServiceState, Signal, SignalKind};
+use service_types::changes::{Call, STANDS_OUT, ServiceState, Signal, SignalKind};
 use std::collections::BTreeMap;
 
 /// As many as the first screen shows.

@@ -6,8 +6,8 @@
 //! For example, errors last from 10:00 to 10:03, and the impact begins again at 10:04:30. The scan says
 //! 10:00, and the first point of the second rise is at 10:04:45.
 
-use api::changes::MetricShift;
 use evidence::time::Micros;
+use service_types::changes::MetricShift;
 
 /// A signal has been away and back if it crossed this share of its way in both directions.
 const HALFWAY: f64 = 0.5;

@@ -9,14 +9,13 @@
 
 use super::{Findings, Times};
 use crate::changes::find::key::to_key;
-use crate::changes::find::logs;
-use crate::changes::find::trend;
+use crate::changes::find::{logs, trend};
 use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED, weigh_kind};
-use api::changes::{
+use evidence::time::Micros;
+use service_types::changes::{
     Event, EventKind, Instance, Messages, PatternLead, STANDS_OUT, Signal, SignalKind, Windows,
 };
-use api::explore::{Change, Severity};
-use evidence::time::Micros;
+use service_types::explore::{Change, Severity};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Fewer lines can be chance.

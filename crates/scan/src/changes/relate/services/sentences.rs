@@ -15,10 +15,10 @@ use super::row::{
     has_moved, has_recovered,
 };
 use crate::changes::word::log_sentence;
-use api::changes::{
+use evidence::time::Micros;
+use service_types::changes::{
     Event, EventKind, STANDS_OUT, Sentence, Service, ServiceState, Signal, SignalKind, quote_text,
 };
-use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 const MAX_SENTENCES: usize = 3;

@@ -1,13 +1,13 @@
 use super::*;
 use crate::changes::relate::{Viewpoint, build};
-use api::changes::SignalKind::{
-    Cpu, Errors, Gauge, Lag, Latency, Percentile, Saturation, Stopped, Traffic,
-};
-use api::changes::{ChangesView, EventKind, Messages, MetricShift, Windows};
-use api::explore::{Change, PatternRow, Severity, Tally};
 use evidence::display::format_percent;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
+use service_types::changes::SignalKind::{
+    Cpu, Errors, Gauge, Lag, Latency, Percentile, Saturation, Stopped, Traffic,
+};
+use service_types::changes::{ChangesView, EventKind, Messages, MetricShift, Windows};
+use service_types::explore::{Change, PatternRow, Severity, Tally};
 use std::collections::BTreeMap;
 
 const ONSET: i64 = 100_000;

@@ -1,8 +1,8 @@
 //! The times of the incident to which rows relate their facts.
 
-use api::changes::{Event, EventKind, Windows};
 use evidence::time::Micros;
 use ledger::rules::length::format_gap;
+use service_types::changes::{Event, EventKind, Windows};
 
 /// A change this long before the window is near its onset.
 const NEAR_SECS: i64 = 900;

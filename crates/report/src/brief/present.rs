@@ -1,0 +1,81 @@
+//! The start of the handover brief: what the rules and the people last said, and how long ago.
+
+use crate::Section;
+use crate::format::{cite, format_time};
+use crate::note::mark_unverified_zero;
+use crate::sections::{prose, section};
+use evidence::display::format_duration;
+use evidence::time::Micros;
+use ledger::model::state::{AuthoredText, Paragraph, State};
+use ledger::text::{abridge, escape_markdown, single_line};
+use views::chip::newest_head;
+use views::item_title::describe_stale_summary;
+
+/// About four sentences. The paragraph's ID leads to the rest.
+const MAX_NOTE_CHARS: usize = 400;
+/// As on the overview: a greater age only hides the date.
+const MAX_AGE_SECS: i64 = 30 * 86_400;
+
+pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
+    let stale = describe_stale_summary(state);
+    let quote = |anchor, title, written: Option<&AuthoredText>, warning: Option<String>| {
+        let written = written?;
+        let warning =
+            warning.map(|warning| prose(format!("**Out of date:** {}", escape_markdown(&warning))));
+        let blocks = warning.into_iter().chain([prose(&written.text)]).collect();
+        Some(section(anchor, &add_age(title, written.stamp.at, now), blocks))
+    };
+    let next_step = state.next_step();
+    let sections = [
+        describe_rules(state, now).map(|text| section("rules", "Alert rules", vec![prose(text)])),
+        quote_latest_note(state, now),
+        quote("stand", "Status", state.stand.last().map(AsRef::as_ref), stale.status),
+        quote("next-step", "Next step", next_step, stale.next_step),
+        quote("impact", "Impact", state.impact.last().map(AsRef::as_ref), stale.impact),
+    ];
+    sections.into_iter().flatten().collect()
+}
+
+/// The newest paragraph, unless the status is newer.
+pub(super) fn find_latest_note(state: &State) -> Option<&Paragraph> {
+    let paragraph =
+        state.paragraphs.values().rfind(|paragraph| !state.is_retracted(paragraph.id))?;
+    let is_newer = state.stand.last().is_none_or(|status| status.stamp.seq < paragraph.written.seq);
+    is_newer.then_some(paragraph.as_ref())
+}
+
+fn quote_latest_note(state: &State, now: Micros) -> Option<Section> {
+    let paragraph = find_latest_note(state)?;
+    let text = abridge(&single_line(&newest_head(paragraph)?.text), MAX_NOTE_CHARS)
+        + mark_unverified_zero(state, paragraph);
+    let heading = add_age("Latest note", paragraph.written.at, now);
+    Some(section("latest-note", &heading, vec![prose(text + &cite([paragraph.id]))]))
+}
+
+/// The brief is built from the record, so it says when the rules were read. `None` without rules.
+fn describe_rules(state: &State, now: Micros) -> Option<String> {
+    let lanes = state.list_lanes();
+    let known_end = lanes.find_known_end();
+    let condition = lanes.describe_open().or_else(|| {
+        let recovered = format!(
+            "no rule holds, and the failure stopped on {}",
+            format_time(state.date_recovery(&lanes, lanes.find_recovery()?))
+        );
+        Some(match lanes.find_quiet(now) {
+            Some(quiet) => format!("{recovered}; {}", quiet.describe_pauses()),
+            None => recovered,
+        })
+    })?;
+    let basis = match known_end {
+        Some(at) => format!("As last recorded, on {}", format_time(at)),
+        None => "As last recorded".to_owned(),
+    };
+    Some(format!("{basis}: {}.", escape_markdown(&condition)))
+}
+
+fn add_age(title: &str, written: Micros, now: Micros) -> String {
+    if now.secs() - written.secs() > MAX_AGE_SECS {
+        return format!("{title}, {}", format_time(written));
+    }
+    format!("{title}, {} ago", format_duration(now.0.saturating_sub(written.0)))
+}

@@ -1,0 +1,176 @@
+//! Open points that depend on stored evidence, and so are found by the server.
+
+mod sections;
+
+pub(super) use sections::CheckedSection;
+pub use sections::SectionPoint;
+
+use super::lint::keep_printed;
+use crate::lint::name_place;
+use ledger::id::AnyId;
+use ledger::model::publication::Place;
+use ledger::model::state::State;
+use serde::{Deserialize, Serialize};
+
+/// Each mark holds a copy of its text. Further numbers of a text are still open points.
+const MAX_MARKS: usize = 100;
+
+/// What the check of all texts leaves open.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NumberPoints {
+    pub unmatched: Vec<UnmatchedNumbers>,
+    /// The texts that could not be checked this time. Their numbers may be right or wrong.
+    pub unsearched: Vec<Place>,
+    /// The numbers that only evidence from an agent has.
+    #[serde(default)]
+    pub reported: Vec<UnmatchedNumbers>,
+    /// Each occurrence of a contradicted or reported number. Those of one text are adjacent.
+    #[serde(default)]
+    pub marks: Vec<NumberMark>,
+    /// The typed sections that have an open point.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) sections: Vec<CheckedSection>,
+}
+
+/// A number that the cited evidence lacks, or that only an agent typed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DoubtfulNumber {
+    /// As written, with its unit.
+    pub text: String,
+    /// Where it starts in its text, in bytes.
+    pub offset: usize,
+    pub doubt: Doubt,
+    /// Whether documents mark it, besides listing it as an open point.
+    pub is_marked: bool,
+}
+
+impl DoubtfulNumber {
+    /// A number that is marked.
+    pub fn new(text: &str, offset: usize, doubt: Doubt) -> Self {
+        Self { text: text.to_owned(), offset, doubt, is_marked: true }
+    }
+}
+
+/// A number that documents mark where it stands.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NumberMark {
+    pub(super) place: Place,
+    /// The whole text, which tells apart the texts of one place.
+    pub(super) text: String,
+    /// Where the number starts in the text, in bytes.
+    pub(super) offset: usize,
+    /// As written, with its unit.
+    pub(super) number: String,
+    pub(super) doubt: Doubt,
+}
+
+impl NumberMark {
+    pub fn new(place: Place, text: &str, offset: usize, number: &str, doubt: Doubt) -> Self {
+        Self { place, text: text.to_owned(), offset, number: number.to_owned(), doubt }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Doubt {
+    /// The cited evidence has another value instead of the number.
+    Absent,
+    /// Only text that an agent typed has it.
+    Reported,
+}
+
+impl Doubt {
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::Absent => "differs from the cited evidence",
+            Self::Reported => "reported, not verified",
+        }
+    }
+}
+
+impl NumberPoints {
+    /// Adds the marks and the points of a text. `numbers` is `None` if they could not be checked.
+    ///
+    /// What an author has replaced in the report gives no point, but is marked for other documents.
+    pub fn add_text(
+        &mut self,
+        state: &State,
+        place: Place,
+        text: &str,
+        numbers: Option<Vec<DoubtfulNumber>>,
+    ) {
+        if numbers.as_ref().is_some_and(Vec::is_empty) {
+            return;
+        }
+        let printed = keep_printed(state, place, text);
+        let Some(mut numbers) = numbers else {
+            if !printed.trim().is_empty() && self.unsearched.last() != Some(&place) {
+                self.unsearched.push(place);
+            }
+            return;
+        };
+        for number in numbers.iter().filter(|number| number.is_marked).take(MAX_MARKS) {
+            self.marks.push(NumberMark::new(
+                place,
+                text,
+                number.offset,
+                &number.text,
+                number.doubt,
+            ));
+        }
+        numbers.retain(|number| printed.as_bytes().get(number.offset) != Some(&b' '));
+        for number in numbers {
+            let list = match number.doubt {
+                Doubt::Absent => &mut self.unmatched,
+                Doubt::Reported => &mut self.reported,
+            };
+            match list.last_mut().filter(|point| point.place == place) {
+                Some(point) if point.numbers.contains(&number.text) => {}
+                Some(point) => point.numbers.push(number.text),
+                None => list.push(UnmatchedNumbers { place, numbers: vec![number.text] }),
+            }
+        }
+    }
+
+    /// The place and the message of each point, the unmatched ones first.
+    pub fn list(&self) -> impl Iterator<Item = (Place, String)> {
+        let unsearched = self.unsearched.iter().map(|place| {
+            (
+                *place,
+                format!("{} has numbers that could not be searched in time", name_place(*place)),
+            )
+        });
+        let unmatched = self.unmatched.iter().map(|point| (point.place, point.message()));
+        let reported = self.reported.iter().map(|UnmatchedNumbers { place, numbers }| {
+            let (label, numbers) = (name_place(*place), numbers.join("; "));
+            (*place, format!("{label} has numbers that are reported, not verified: {numbers}"))
+        });
+        unmatched.chain(reported).chain(unsearched)
+    }
+}
+
+impl From<Vec<UnmatchedNumbers>> for NumberPoints {
+    fn from(unmatched: Vec<UnmatchedNumbers>) -> Self {
+        Self { unmatched, ..Self::default() }
+    }
+}
+
+/// The measurements of one text that are not in the evidence that it cites.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnmatchedNumbers {
+    pub place: Place,
+    /// As written.
+    pub numbers: Vec<String>,
+}
+
+impl UnmatchedNumbers {
+    pub fn message(&self) -> String {
+        let (place, numbers) = (name_place(self.place), self.numbers.join("; "));
+        format!("{place} has numbers that were not found in its evidence: {numbers}")
+    }
+
+    /// The item that contains the text, if it is not a section.
+    pub fn target(&self) -> Option<AnyId> {
+        if let Place::Thing(id) = self.place { Some(id) } else { None }
+    }
+}

@@ -1,0 +1,174 @@
+//! How many partitions each broker leads, for the overview and the wall.
+
+use evidence::display::format_duration;
+use evidence::time::{Micros, Window};
+use kafka::Circumstances;
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Leaders {
+    /// The time of the counts.
+    pub at: Micros,
+    /// Whether the counts are a current reading. If not, they must be shown with their time.
+    pub is_live: bool,
+    /// Why there is no current reading, although the incident is followed.
+    pub problem: Option<String>,
+    /// In the order of their names.
+    pub brokers: Vec<BrokerLeaders>,
+    /// The total divided by all brokers, including missing ones. `None` if the total is unknown.
+    /// Screens show the mean of the brokers that report instead.
+    pub even_share: Option<f64>,
+    #[serde(default)]
+    pub circumstances: Circumstances,
+    pub balance: Balance,
+    /// The main result in one sentence.
+    pub summary: String,
+    /// Other results, the coverage and advice.
+    pub caveats: Vec<String>,
+    /// `None` if the spans are as exact as the samples.
+    #[serde(default)]
+    pub coarse_history: Option<CoarseHistory>,
+    /// The title of stored counts that may leave out some partitions.
+    #[serde(default)]
+    pub population: Option<String>,
+}
+
+impl Leaders {
+    /// The time that the spans cover. `None` for a single snapshot.
+    pub fn find_history(&self) -> Option<Window> {
+        let starts = self.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
+        // A first reading without a history has spans of one second.
+        Some(Window { start: starts.min()?, end: self.at }).filter(|window| window.secs() > 1)
+    }
+
+    /// Whether every broker is there, and has led the same number since shortly before `onset`.
+    pub fn is_steady_since(&self, onset: Micros) -> bool {
+        /// A move of leaders can take this long to show in the metric that dates the onset.
+        const LEAD_IN_SECS: i64 = 120;
+        let start = onset.plus_secs(-LEAD_IN_SECS);
+        let is_steady = |broker: &BrokerLeaders| {
+            let mut spans = broker.spans.iter().filter(|span| span.end > start);
+            broker.led.is_some_and(|led| spans.all(|span| span.led == led))
+        };
+        self.balance != Balance::BrokerMissing && self.brokers.iter().all(is_steady)
+    }
+}
+
+/// The part of a history that was read in long steps. It shows a shorter change, but neither its exact
+/// time nor its length.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CoarseHistory {
+    pub until: Micros,
+    pub step_secs: u32,
+}
+
+impl CoarseHistory {
+    /// Such as `in steps of 35 min`.
+    pub fn describe(self) -> String {
+        format!("in steps of {}", format_duration(Micros::from_secs(self.step_secs.into()).0))
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct BrokerLeaders {
+    pub name: String,
+    /// A broker that does not report has zero if the others account for all partitions, and else none.
+    pub led: Option<u64>,
+    pub state: BrokerState,
+    /// In time order. The broker did not report between spans that do not touch.
+    pub spans: Vec<Span>,
+    /// The periods in which it was blocked, in time order.
+    #[serde(default)]
+    pub blocked: Vec<Window>,
+}
+
+/// A period in which a broker reported the same count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Span {
+    pub start: Micros,
+    pub end: Micros,
+    pub led: u64,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Balance {
+    #[default]
+    Unknown,
+    Even,
+    Skewed,
+    BrokerMissing,
+    Leaderless,
+    NoController,
+    DirectoryOffline,
+    BrokerFenced,
+}
+
+impl Balance {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Unknown => "Total unknown",
+            Self::Even => "Even",
+            Self::Skewed => "Skewed",
+            Self::BrokerMissing => "Broker missing",
+            Self::Leaderless => "Partitions offline",
+            Self::NoController => "No controller seen",
+            Self::DirectoryOffline => "Log directory offline",
+            Self::BrokerFenced => "Broker fenced",
+        }
+    }
+}
+
+/// More serious states sort later.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum BrokerState {
+    /// Nothing stands out, which does not prove the broker healthy.
+    #[default]
+    Normal,
+    Starting,
+    Elevated,
+    NotReporting,
+    Blocked,
+    DirectoryOffline,
+}
+
+impl BrokerState {
+    pub fn label(self) -> Option<&'static str> {
+        match self {
+            Self::Normal => None,
+            Self::Starting => Some("Starting"),
+            // Beside a count, "elevated" would seem to describe the count.
+            Self::Elevated => Some("Slow fetches"),
+            Self::NotReporting => Some("Not reporting"),
+            Self::Blocked => Some("Blocked"),
+            Self::DirectoryOffline => Some("Log directory offline"),
+        }
+    }
+}
+
+/// Where the chart of [`Leaders`] is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LeadersLayout {
+    /// No chart at all.
+    Headline,
+    Card,
+    /// The lanes cover exactly `axis`. Without one, the chart has bars alone.
+    Wall {
+        axis: Option<Window>,
+    },
+}
+
+/// The chart of [`Leaders`], and its headline.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct DrawnLeaders {
+    /// The first sentence of the headline, as text.
+    pub lead: String,
+    /// Its other sentences, as text. May be empty.
+    pub rest: String,
+    /// Whether the lead describes trouble that still lasts.
+    pub is_alarming: bool,
+    /// Markup in which all user text is escaped.
+    pub html: String,
+    /// Where the lanes begin and end, in percent of the chart's width. `None` if it has bars instead.
+    pub lanes_percent: Option<Range<f64>>,
+}

@@ -1,0 +1,166 @@
+//! Parameters and content of the partition leadership page.
+
+use crate::error::ApiError;
+use evidence::reading::Table;
+use evidence::time::Micros;
+use ledger::id::{AnyId, EvidenceId, StreamKey};
+use serde::{Deserialize, Serialize};
+use views::chip::Chips;
+
+/// The page's URL parameters. The server fills in empty fields; [`NOTHING`] prevents that.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LeadershipParams {
+    /// The evidence with leader counts, such as `E-55`.
+    pub of: String,
+    /// The minute to show, in UTC.
+    pub at: String,
+    /// Comma-separated topics, a `/regex/`, or `group:` and a consumer group. Empty selects all.
+    pub topics: String,
+    /// The evidence to rank brokers by.
+    pub signal: String,
+    /// A second signal for judging a broker's state.
+    pub beside: String,
+    /// The evidence that maps broker IDs to addresses.
+    pub names: String,
+    /// The evidence to plot over time.
+    pub over: String,
+    /// The evidence to compare with.
+    pub with: String,
+    /// The minute to compare with.
+    pub then: String,
+    /// Rack or node assignments, if no label has them: `rack 1: a, b; rack 2: c`.
+    pub groups: String,
+}
+
+/// Explicitly selects no evidence for an optional parameter.
+pub const NOTHING: &str = "nothing";
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LeadershipPage {
+    /// The parameters with defaults filled in.
+    pub ask: LeadershipParams,
+    /// Set if the parameters are invalid. The page then uses defaults, and `ask` keeps the input.
+    pub unread: Option<ApiError>,
+    pub missed: Option<MissingMinute>,
+    /// The headline: missing data, disagreement and coverage, then the measurement. Empty before
+    /// the first reading.
+    pub said: String,
+    /// The state of the replicas and the next step; may be empty.
+    pub advice: String,
+    /// Thread dumps recorded around the selected time.
+    pub dumps: Vec<EvidenceId>,
+    /// The findings that cite those dumps.
+    pub shown_by: Vec<AnyId>,
+    /// Actions and changes that coincide with the end of a stall.
+    pub ended_with: Vec<AnyId>,
+    /// Selectable evidence with leader counts.
+    pub readings: Vec<Choice>,
+    /// Selectable evidence to rank brokers by.
+    pub signals: Vec<Choice>,
+    /// Selectable evidence with broker names.
+    pub names: Vec<Choice>,
+    /// The page's sections. Empty until there is evidence with leader counts.
+    pub sheets: Vec<LeadershipSection>,
+    /// The stream of the selected evidence.
+    pub stream: Option<StreamKey>,
+    /// Previews of the items referenced by ID.
+    pub chips: Chips,
+}
+
+/// The selected evidence has no sample near the requested minute, so another minute is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MissingMinute {
+    /// The selected evidence.
+    pub of: EvidenceId,
+    pub asked: Micros,
+    pub shown: Micros,
+    /// Other evidence that covers the requested minute.
+    pub other: Option<EvidenceId>,
+}
+
+/// An option in an evidence selector.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Choice {
+    pub id: EvidenceId,
+    /// The option's label.
+    pub words: String,
+}
+
+/// A page section with charts, a table and the evidence behind them.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct LeadershipSection {
+    pub title: String,
+    /// The subtitle: topic set, time and time zone.
+    pub about: String,
+    /// One large chart, or several small ones that share a scale.
+    pub charts: Vec<SectionChart>,
+    /// A summary of the charts.
+    pub said: String,
+    /// Missing data and assumptions.
+    pub remarks: Vec<String>,
+    /// Details of the method.
+    pub notes: Vec<String>,
+    /// The events marked on the charts: ID, time and an optional description.
+    pub marked: Vec<(AnyId, Micros, String)>,
+    /// Truncated to the first rows.
+    pub table: Option<Table>,
+    /// The number of rows before truncation.
+    pub rows: usize,
+    /// The URL query string for downloading the full table.
+    pub file: String,
+    /// The evidence whose chart can be pinned to the post-mortem.
+    pub pin: Option<EvidenceId>,
+    pub pinned: bool,
+    /// Describes the pinned chart if it differs from this section, since pins store no parameters.
+    pub pin_shows: String,
+    pub cites: Vec<EvidenceId>,
+    /// The text of a suggested finding.
+    pub claim: Option<String>,
+    /// The contradiction that this section reports, if any.
+    pub clash: Option<String>,
+}
+
+impl LeadershipSection {
+    /// Compares sections, ignoring the pin status and URLs, which change with the incident's state.
+    pub fn has_same_content(&self, other: &Self) -> bool {
+        let shown = |sheet: &Self| {
+            let charts = sheet
+                .charts
+                .iter()
+                .map(|chart| SectionChart { query: String::new(), ..chart.clone() })
+                .collect();
+            Self { charts, file: String::new(), pinned: false, ..sheet.clone() }
+        };
+        shown(self) == shown(other)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SectionChart {
+    /// Empty for a single large chart.
+    pub title: String,
+    /// The query string of the chart's URL.
+    pub query: String,
+    /// A text description of the chart.
+    pub said: String,
+}
+
+/// The raw form fields for a leadership query.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeadershipQueryForm {
+    pub stream: StreamKey,
+    /// `leaders`, `counts`, `partitions`, `names`, `follower`, `idle`, `queue`, `noleader`,
+    /// `followers`, `scrapes` or `moves`. `overview` adds the stall signals to `leaders`.
+    pub what: String,
+    /// A regular expression. Empty selects all topics.
+    pub topics: String,
+    /// Restricts the topics to this consumer group's subscription; may be empty.
+    pub group: String,
+    /// Additional label matchers, such as `strimzi_io_cluster="prod"`; may be empty.
+    pub only: String,
+    /// Empty queries only the minute in `to`.
+    pub from: String,
+    /// Defaults to now.
+    pub to: String,
+}

@@ -1,0 +1,162 @@
+//! Retractions and ruled-out hypotheses, as entries at the time when they happened.
+//!
+//! A hypothesis that is marked as only a trigger is ruled out as the root cause, so it gets one too.
+//! A ruling follows from the state, so its entry goes when the hypothesis is reopened or retracted.
+
+use crate::chip::Chips;
+use crate::context::{ReferencedIds, ViewContext, claim_text};
+use crate::hypothesis_board::HypothesisStatus;
+use crate::parts::{Attribution, StreamLink, count};
+use ledger::id::{ActorId, AnyId, RetractionId};
+use ledger::model::actor::Names;
+use ledger::model::state::{Hypothesis, Retraction, Stamp, State};
+use ledger::rules::{explain_ruling_out, ruled_out_at};
+use ledger::text::{Prose, abridge, citations};
+use serde::{Deserialize, Serialize};
+
+/// About three lines of the note. The ID beside a quotation leads to its whole text.
+const MAX_QUOTED_CHARS: usize = 160;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reversals {
+    /// Newest first.
+    pub entries: Vec<Reversal>,
+    pub chips: Chips,
+}
+
+/// The news that a claim no longer holds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reversal {
+    pub claim: AnyId,
+    /// What became of the claim: `Retracted`, or for a hypothesis also `RuledOut` or `TriggerOnly`.
+    pub status: HypothesisStatus,
+    /// `None` unless the claim was retracted.
+    pub retraction: Option<RetractionId>,
+    /// The start of the claim's text.
+    pub text: Prose,
+    /// It is empty for a test whose result came without words.
+    pub why: Prose,
+    /// What refutes the claim, apart from the items that `why` cites.
+    pub refuted_by: Vec<AnyId>,
+    pub recorded: Attribution,
+    /// The stream of the retracted claim, or of what ruled the hypothesis out.
+    pub stream: Option<StreamLink>,
+    /// How many items are still flagged because of the retraction.
+    pub dependents: u32,
+}
+
+impl Reversal {
+    /// The entry's URL fragment.
+    pub fn anchor(&self) -> String {
+        self.retraction.map_or_else(|| format!("ruled-out-{}", self.claim), |id| id.to_string())
+    }
+}
+
+/// The reversals in the time that the newest `note_limit` entries of the running note cover.
+pub fn list_reversals(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    note_limit: usize,
+) -> Reversals {
+    let context = ViewContext::new(state, names, viewer);
+    let start = find_note_start(state, note_limit);
+    let mut by_seq = Vec::new();
+    for retraction in state.retractions.values().filter(|found| found.stamp.seq > start) {
+        let entry = describe_retraction(&context, retraction);
+        by_seq.extend(entry.map(|entry| (retraction.stamp.seq, entry)));
+    }
+    for hypothesis in state.list_hypotheses() {
+        if let Some(ruling) = find_ruling(state, hypothesis).filter(|found| found.stamp.seq > start)
+        {
+            by_seq.push((ruling.stamp.seq, describe_ruling(&context, hypothesis, &ruling)));
+        }
+    }
+    by_seq.sort_by_key(|(seq, _)| *seq);
+    let entries: Vec<Reversal> = by_seq.into_iter().rev().map(|(_, entry)| entry).collect();
+    let mut referenced = ReferencedIds::default();
+    for entry in &entries {
+        referenced.ids(&[entry.claim]);
+        referenced.ids(&entry.refuted_by);
+        referenced.text(&entry.text);
+        referenced.text(&entry.why);
+    }
+    Reversals { entries, chips: context.chips(&referenced) }
+}
+
+/// The sequence number of the oldest of the note's newest `limit` entries, or 0 if none is left out.
+fn find_note_start(state: &State, limit: usize) -> u64 {
+    if state.findings.len() + state.paragraphs.len() <= limit {
+        return 0;
+    }
+    let findings = state.findings.values().rev().take(limit).map(|finding| finding.recorded.seq);
+    let paragraphs = state.paragraphs.values().rev().take(limit).map(|note| note.written.seq);
+    let mut newest: Vec<u64> = findings.chain(paragraphs).collect();
+    newest.sort_unstable();
+    newest.get(newest.len().saturating_sub(limit)).copied().unwrap_or(state.seq)
+}
+
+pub(super) fn describe_retraction(
+    context: &ViewContext<'_>,
+    retraction: &Retraction,
+) -> Option<Reversal> {
+    let (text, stream) = claim_text(context.state, retraction.claim)?;
+    let evidence = retraction.killed_by.iter().copied().map(AnyId::from);
+    Some(Reversal {
+        claim: retraction.claim,
+        status: HypothesisStatus::Retracted,
+        retraction: Some(retraction.id),
+        text: Prose(abridge(&text, MAX_QUOTED_CHARS)),
+        why: Prose(retraction.why.clone()),
+        refuted_by: list_uncited(evidence, &retraction.why),
+        recorded: context.attribution(&retraction.stamp),
+        stream: stream.map(|key| context.stream_link(key)),
+        dependents: count(context.impact.affected_by(retraction.claim).len()),
+    })
+}
+
+pub(super) struct RulingOut<'a> {
+    status: HypothesisStatus,
+    pub(super) stamp: &'a Stamp,
+    explanation: String,
+}
+
+pub(super) fn find_ruling<'a>(
+    state: &'a State,
+    hypothesis: &'a Hypothesis,
+) -> Option<RulingOut<'a>> {
+    if let Some(stamp) = ruled_out_at(state, hypothesis) {
+        let explanation = explain_ruling_out(state, hypothesis).unwrap_or_default();
+        return Some(RulingOut { status: HypothesisStatus::RuledOut, stamp, explanation });
+    }
+    let (stamp, why) =
+        hypothesis.demoted.as_ref().filter(|_| !state.is_retracted(hypothesis.id))?;
+    Some(RulingOut { status: HypothesisStatus::TriggerOnly, stamp, explanation: why.clone() })
+}
+
+pub(super) fn describe_ruling(
+    context: &ViewContext<'_>,
+    hypothesis: &Hypothesis,
+    ruling: &RulingOut<'_>,
+) -> Reversal {
+    // The explanation ends with its source, which shortening may cut off.
+    let source = citations(&ruling.explanation).pop().map(|(id, _)| id);
+    let why = abridge(&ruling.explanation, MAX_QUOTED_CHARS);
+    let stream = source.and_then(|id| claim_text(context.state, id)?.1);
+    Reversal {
+        claim: hypothesis.id.into(),
+        status: ruling.status,
+        retraction: None,
+        text: Prose(abridge(&hypothesis.text, MAX_QUOTED_CHARS)),
+        refuted_by: list_uncited(source.into_iter(), &why),
+        why: Prose(why),
+        recorded: context.attribution(ruling.stamp),
+        stream: stream.map(|key| context.stream_link(key)),
+        dependents: 0,
+    }
+}
+
+fn list_uncited(items: impl Iterator<Item = AnyId>, text: &str) -> Vec<AnyId> {
+    let cited = citations(text);
+    items.filter(|item| cited.iter().all(|(id, _)| id != item)).collect()
+}

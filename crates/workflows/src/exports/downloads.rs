@@ -1,0 +1,72 @@
+//! Authorized access to stored events and bodies, without redacted content or withheld ratings.
+
+use super::Reports;
+use core_services::failed;
+use core_services::files::ByteStream;
+use futures::stream::BoxStream;
+use ledger::id::{EvidenceId, Slug};
+use ledger::replay::apply::Entry;
+use ledger::replay::history::redaction_count;
+use service_types::error::ApiError;
+use services::caller::Session;
+use std::io;
+use store::bundle::{load_outline, stream_bundle};
+
+impl Reports {
+    /// Returns a body's declared, unverified media type and its content; `Missing` if redacted.
+    pub async fn download_raw(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<(String, ByteStream), ApiError> {
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
+        let raw = state.find_blob(evidence).ok_or(ApiError::Missing)?;
+        let chunks = self.bodies.stream(&ledger, &raw.body).await.map_err(failed)?;
+        // Pages embed images, so loading one is not an export.
+        if !raw.media_type.starts_with("image/") {
+            self.audit.record_export(session, slug, &format!("Raw data of {evidence}")).await?;
+        }
+        Ok((raw.media_type.clone(), chunks))
+    }
+
+    /// Streams the incident bundle as JSON. Ratings are withheld until the incident is closed.
+    pub async fn download_bundle(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<BoxStream<'static, io::Result<String>>, ApiError> {
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
+        let withhold_ratings =
+            state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
+        let outline = load_outline(
+            self.store.as_ref(),
+            self.bodies.as_ref(),
+            &ledger,
+            slug,
+            withhold_ratings,
+        )
+        .await
+        .map_err(failed)?;
+        self.audit.record_export(session, slug, "Bundle").await?;
+        Ok(stream_bundle(outline, self.bodies.clone()))
+    }
+
+    /// Reads up to `limit` events after sequence number `after`, with ratings withheld. Returns
+    /// `None` if `known_redactions` is outdated: the caller must then discard the events it already
+    /// has.
+    pub async fn read_log(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        known_redactions: usize,
+        after: u64,
+        limit: u32,
+    ) -> Result<Option<Vec<Entry>>, ApiError> {
+        let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
+        if redaction_count(&state) != known_redactions {
+            return Ok(None);
+        }
+        self.incidents.read_without_ratings(&ledger, after, limit).await.map(Some)
+    }
+}
