@@ -141,7 +141,8 @@ impl Writer {
     }
 
     /// The first half of a write whose events need slow work, which other requests must not wait for.
-    /// [`save_prepared`](Self::save_prepared) is the second half.
+    /// [`save_prepared`](Self::save_prepared) is the second half. The batch must neither query a
+    /// source nor have dependent commands.
     pub async fn prepare_batch(
         &self,
         caller: &Caller,

@@ -164,7 +164,6 @@ impl Alerts {
                 "Reload the page.",
             ));
         }
-        // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let first_look = FirstLook::new(self.clone(), ledger.clone(), actor.id.clone(), firing);
         self.tasks.spawn("first_look", first_look.run(lease));
         Ok(())

@@ -184,7 +184,6 @@ impl Alerts {
             if is_whole { self.restore_alert(ledger, state, &alert, &opener).await? } else { None };
         let is_rescan = restored.is_none();
         let firing = restored.unwrap_or_else(|| FiringAlert::new(alert.name, alert.started));
-        // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let mut first_look = FirstLook::new(self.clone(), ledger.clone(), opener, firing);
         first_look.is_rescan = is_rescan;
         first_look.given_windows = given_windows;

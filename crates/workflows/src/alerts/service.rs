@@ -140,7 +140,6 @@ impl AlertService for Alerts {
             return self.record_alert(&ledger, &alert).await.map(drop);
         }
         alert.deadline = Some(now.plus_secs(MAX_FIRST_LOOK_SECS));
-        // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let first_look = FirstLook::new(self.clone(), ledger, opener, firing);
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
         self.tasks.spawn("first_look", first_look.start(alert)).await.map_err(failed)?
