@@ -7,7 +7,6 @@
     clippy::indexing_slicing,
     reason = "test helpers fail by panicking"
 )]
-#![expect(clippy::disallowed_methods, reason = "stubs and time limits run outside the engine")]
 
 mod auth;
 mod commands;
