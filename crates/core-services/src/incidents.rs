@@ -6,6 +6,7 @@ pub(crate) mod append;
 mod blobs;
 pub(crate) mod coordination;
 pub(crate) mod deletions;
+pub(crate) mod feed_position;
 pub mod incident_cache;
 pub mod links;
 pub mod listing;

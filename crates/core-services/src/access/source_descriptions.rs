@@ -3,7 +3,6 @@
 use crate::auth::Auth;
 use crate::handle::Handle;
 use crate::incidents::open_runs::Runs;
-use crate::queries::runs::OPERATION;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
@@ -124,5 +123,5 @@ fn health_of(health: &sources::Health) -> Health {
 pub(crate) fn no_source(source: &str) -> ApiError {
     let why = format!("the source {source} is not configured on this server");
     let hint = "Ask the server's administrator to add it to the configuration file.";
-    Refusal::new(RefusalKind::Missing, OPERATION, why, hint).into()
+    Refusal::new(RefusalKind::Missing, "could not run the query", why, hint).into()
 }

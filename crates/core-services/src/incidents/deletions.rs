@@ -7,13 +7,11 @@ use super::IncidentStore;
 use crate::audit::{AuditAction, Entry};
 use crate::failed;
 use crate::incidents::incident_cache::FoldedState;
-use crate::reading::event_feed::FEED;
 use ledger::access::authorization::Audience;
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::state::State;
 use service_types::error::ApiError;
 use std::collections::HashSet;
-use store::coordination::{Retention, ServerId};
 use store::deletion::Deletion;
 use tokio::sync::Mutex;
 
@@ -84,18 +82,4 @@ impl IncidentStore {
         self.bodies.remove_all(ledger).await.map_err(failed)?;
         self.reset_feed_position(ledger).await
     }
-
-    /// Lets the feed start over if a deleted incident's ID is used again. This resets the stored
-    /// position. `poll` resets the one in memory once it finds the incident missing or shorter.
-    pub(crate) async fn reset_feed_position(&self, ledger: &LedgerId) -> Result<(), ApiError> {
-        let reset = |seq: &mut u64, _: &[ServerId]| *seq = 0;
-        let key = name_feed_position(ledger);
-        self.coordination.update(&key, Retention::Durable, reset).await.map_err(failed)?;
-        self.coordination.keep(&key).await;
-        Ok(())
-    }
-}
-
-pub(crate) fn name_feed_position(ledger: &LedgerId) -> String {
-    format!("{FEED}/{ledger}")
 }

@@ -40,7 +40,7 @@ use std::time::Duration;
 use store::coordination::Lease;
 use tokio_util::sync::CancellationToken;
 
-pub(crate) const OPERATION: &str = "could not run the query";
+const OPERATION: &str = "could not run the query";
 const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
 /// Delay before retrying a failed write of a result. Doubles with each attempt.
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(250);

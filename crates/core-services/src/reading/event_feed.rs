@@ -6,7 +6,7 @@
 
 use super::IncidentReader;
 use crate::failed;
-use crate::incidents::deletions::name_feed_position;
+use crate::incidents::feed_position::{FEED, name_feed_position};
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::event::Event;
@@ -22,8 +22,6 @@ use store::{LedgerKind, LedgerRow};
 const BATCH_SIZE: u32 = 2_000;
 /// Older changes are skipped at startup, in case nobody followed the feed for a while.
 const MAX_BACKLOG_SECS: i64 = 3_600;
-/// The name of the feed's lease and stored positions, on which all servers must agree.
-pub(crate) const FEED: &str = "changes";
 
 /// The events that all incidents record. One server at a time receives them, and its successor
 /// continues after the last acknowledged one. For the server's own use: it checks no access.
