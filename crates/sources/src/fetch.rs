@@ -16,7 +16,6 @@ pub(crate) use endpoint::Endpoint;
 pub use patience::wait_out_rate_limits;
 
 use crate::Source;
-use crate::clock::Clock;
 use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Live, SourceConfig};
 use annotations::Annotations;
@@ -213,7 +212,6 @@ pub(super) struct Fetcher {
     client: Client,
     live: Live,
     options: Arc<SourceOptions>,
-    clock: Clock,
     timeout: Duration,
     max_body_bytes: u64,
 }
@@ -223,13 +221,11 @@ impl Fetcher {
         config: &SourceConfig,
         live: &Live,
         options: &Arc<SourceOptions>,
-        clock: &Clock,
     ) -> Result<Self, ConfigError> {
         Ok(Self {
             client: client::build(&config.name, live, options)?,
             live: live.clone(),
             options: options.clone(),
-            clock: clock.clone(),
             timeout: config.policy.timeout,
             max_body_bytes: config.policy.max_body_bytes(),
         })
@@ -244,7 +240,7 @@ impl Fetcher {
     }
 
     async fn authenticate(&self, request: &mut reqwest::Request) -> Result<SentSecrets, Failure> {
-        credentials::authenticate(request, &self.live.auth, &self.options, self.clock.now())
+        credentials::authenticate(request, &self.live.auth, &self.options)
             .await
             .map_err(|error| Failure::Other(format!("nothing was sent: {error}")))
     }

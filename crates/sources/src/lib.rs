@@ -237,7 +237,7 @@ impl Sources {
             };
             let fetcher = match &config.reach {
                 Connection::Live(live) if connector.uses_http() => {
-                    Some(Fetcher::new(config, live, &options, &clock)?)
+                    Some(Fetcher::new(config, live, &options)?)
                 }
                 _ => None,
             };

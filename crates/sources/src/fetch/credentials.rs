@@ -5,18 +5,13 @@ mod copies;
 use crate::Source;
 use crate::config::options::{DynamicAuth, SigV4Config, SourceOptions};
 use crate::config::{Auth, Connection};
-use aws_credential_types::Credentials;
-use aws_sigv4::http_request::{
-    PayloadChecksumKind, SignableBody, SignableRequest, SigningSettings, sign,
-};
-use aws_sigv4::sign::v4::SigningParams;
 use base64::prelude::{BASE64_STANDARD, Engine};
-use evidence::time::Micros;
+use object_store::aws::{AwsAuthorizer, AwsCredential};
+use object_store::client::HttpRequest;
 use reqwest::Request;
 use reqwest::header::{HeaderName, HeaderValue};
 use std::error::Error;
 use std::path::Path;
-use std::time::{Duration, UNIX_EPOCH};
 
 type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
 
@@ -86,7 +81,6 @@ pub(super) async fn authenticate(
     request: &mut Request,
     auth: &Auth,
     options: &SourceOptions,
-    now: Micros,
 ) -> Result<SentSecrets> {
     let mut sent = SentSecrets::default();
     for (name, secret) in &options.secret_headers {
@@ -96,7 +90,7 @@ pub(super) async fn authenticate(
         sent.set_header(request, "authorization", value)?;
     }
     if let Some(DynamicAuth::SigV4(config)) = &options.auth {
-        sign_request(request, config, now)?;
+        sign_request(request, config)?;
         sent.0.extend(config.session_token.iter().map(|token| token.reveal().to_owned()));
     }
     let proxy_login = options.proxy.iter().filter_map(|proxy| proxy.login.as_ref());
@@ -177,41 +171,31 @@ async fn read_token(key: &str, path: &Path) -> Result<String> {
     Ok(token.to_owned())
 }
 
-fn sign_request(request: &mut Request, config: &SigV4Config, now: Micros) -> Result<()> {
+/// Signs everything but the secret headers.
+fn sign_request(request: &mut Request, config: &SigV4Config) -> Result<()> {
     // AWS services disagree on whether `+` in a query string is a space.
     let query = request.url().query().map(|query| query.replace('+', "%20"));
     request.url_mut().set_query(query.as_deref());
-    let token = config.session_token.as_ref().map(|token| token.reveal().to_owned());
-    let identity = Credentials::new(
-        config.access_key.reveal(),
-        config.secret_key.reveal(),
-        token,
-        None,
-        "inquest",
-    )
-    .into();
-    let mut settings = SigningSettings::default();
-    // OpenSearch Serverless requires this header.
-    settings.payload_checksum_kind = PayloadChecksumKind::XAmzSha256;
-    let params = SigningParams::builder()
-        .identity(&identity)
-        .region(&config.region)
-        .name(&config.service)
-        .time(UNIX_EPOCH + Duration::from_secs(u64::try_from(now.secs())?))
-        .settings(settings)
-        .build()?;
-    let headers = request.headers().iter().filter(|(_, value)| !value.is_sensitive());
-    let headers = headers.filter_map(|(name, value)| Some((name.as_str(), value.to_str().ok()?)));
+
     let body = request.body().and_then(reqwest::Body::as_bytes).unwrap_or_default();
-    let signable = SignableRequest::new(
-        request.method().as_str(),
-        request.url().as_str(),
-        headers,
-        SignableBody::Bytes(body),
-    )?;
-    let (instructions, _) = sign(signable, &params.into())?.into_parts();
-    for (name, value) in instructions.headers() {
-        insert_sensitive(request, name, value)?;
+    let mut signed = HttpRequest::new(body.to_vec().into());
+    *signed.method_mut() = request.method().clone();
+    *signed.uri_mut() = request.url().as_str().parse()?;
+    for (name, value) in request.headers().iter().filter(|(_, value)| !value.is_sensitive()) {
+        signed.headers_mut().append(name, value.clone());
+    }
+    let credential = AwsCredential {
+        key_id: config.access_key.reveal().to_owned(),
+        secret_key: config.secret_key.reveal().to_owned(),
+        token: config.session_token.as_ref().map(|token| token.reveal().to_owned()),
+    };
+    AwsAuthorizer::new(&credential, &config.service, &config.region)
+        .try_authorize(&mut signed, None)?;
+
+    for (name, value) in signed.headers() {
+        if !request.headers().get_all(name).iter().any(|sent| sent == value) {
+            insert_sensitive(request, name.as_str(), value.to_str()?)?;
+        }
     }
     Ok(())
 }
