@@ -171,7 +171,8 @@ async fn read_token(key: &str, path: &Path) -> Result<String> {
     Ok(token.to_owned())
 }
 
-/// Signs everything but the secret headers.
+/// Signs everything but the secret headers. It also sends the body's checksum, which OpenSearch
+/// Serverless requires.
 fn sign_request(request: &mut Request, config: &SigV4Config) -> Result<()> {
     // AWS services disagree on whether `+` in a query string is a space.
     let query = request.url().query().map(|query| query.replace('+', "%20"));
