@@ -47,6 +47,7 @@ pub(crate) mod resolution;
 pub mod restrictions;
 pub(crate) mod results;
 pub(crate) mod retractions;
+pub(crate) mod room;
 pub(crate) mod root_cause;
 pub(crate) mod scope;
 pub(crate) mod steps;
@@ -57,7 +58,6 @@ pub mod timeline;
 pub(crate) mod tools;
 pub mod traps;
 pub mod upload;
-pub(crate) mod wall;
 pub mod write;
 
 /// Loads an incident for the user of the current request.

@@ -58,11 +58,6 @@ pub(crate) fn capitalize(text: &str) -> String {
     letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
 }
 
-/// Counts the rows that a list leaves out: `3 more`, or nothing.
-pub(crate) fn describe_omitted(count: usize) -> String {
-    if count == 0 { String::new() } else { format!("{count} more") }
-}
-
 /// A count with its noun: `1 question`, `2 questions`, `no questions`.
 pub fn count(number: usize, one: &str, many: &str) -> String {
     match number {

@@ -9,8 +9,6 @@ pub(crate) mod changes;
 pub(crate) mod fragments;
 pub(crate) mod html;
 #[cfg(feature = "ssr")]
-pub(crate) mod leadership;
-#[cfg(feature = "ssr")]
 pub(crate) mod overview;
 #[cfg(feature = "ssr")]
 pub(crate) mod past_alerts;
@@ -21,5 +19,3 @@ pub(crate) mod report_screen;
 pub(crate) mod scope;
 #[cfg(feature = "ssr")]
 pub(crate) mod tally;
-#[cfg(feature = "ssr")]
-pub(crate) mod wall;

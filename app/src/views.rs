@@ -31,7 +31,6 @@ pub(crate) struct Views {
     pub(crate) drafts: fn(&State) -> Drafts,
     pub(crate) chat_copy: fn(&State, &Slug, &str) -> String,
     pub(crate) chart_revision: fn(&State) -> u64,
-    pub(crate) has_alert_card: fn(&State) -> bool,
     pub(crate) chip: fn(&State, AnyId) -> Option<Chip>,
     pub(crate) suggest: fn(&State, &Names, &str) -> Vec<Suggestion>,
 }
@@ -49,14 +48,6 @@ pub(crate) static VIEWS: Views = Views {
     drafts: overview::offer_drafts,
     chat_copy: chat::chat_copy,
     chart_revision: service_types::charts::chart_revision,
-    has_alert_card,
     chip: chip::preview_item,
     suggest,
 };
-
-/// Whether the overview has an alert, a level or a history of episodes to show.
-fn has_alert_card(state: &State) -> bool {
-    state.alert().is_some()
-        || state.find_level().is_some()
-        || state.find_background(&state.list_lanes()).is_some_and(|history| history.is_notable())
-}

@@ -10,9 +10,7 @@ use super::request::{
     execute, invalid, parse_event_time, parse_labels, read_base, request_context, stream_name,
     time_context,
 };
-#[cfg(feature = "ssr")]
-use super::scope::add_scope_lines;
-use crate::markup::fragments::{AlertList, AlertScreen};
+use crate::markup::fragments::AlertList;
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
@@ -247,102 +245,4 @@ pub async fn load_alert(
     let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let report = backend.alerts.report_alert(&session, &slug, &snapshot.state).await?;
     Ok(report.map(|report| report.view))
-}
-
-#[server(prefix = "/rpc", endpoint = "overview-first-screen", input = GetUrl, output = Text)]
-pub async fn load_alert_screen(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Option<AlertScreen>, ApiError> {
-    let (backend, session) = request_context().await?;
-    let alerts = backend.alerts.as_ref();
-    if at.is_none()
-        && let Some(drawing) = alerts.share_alert_drawing(&session, &slug, draw_shared).await?
-    {
-        let Some(screen) = drawing.downcast_ref::<AlertScreen>().cloned() else { return Ok(None) };
-        return Ok(Some(adapt_to_viewer(backend.as_ref(), &session, &slug, None, screen).await));
-    }
-    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
-    let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
-        return Ok(crate::markup::overview::history::draw_without_alert(&slug, &snapshot.state));
-    };
-    let screen = draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await;
-    let earlier = at.map(|_| &*snapshot.state);
-    Ok(Some(adapt_to_viewer(backend.as_ref(), &session, &slug, earlier, screen).await))
-}
-
-/// Adds what depends on the viewer's access, and so cannot be part of a shared drawing.
-#[cfg(feature = "ssr")]
-pub(super) async fn adapt_to_viewer(
-    backend: &services::Services,
-    session: &services::caller::Session,
-    slug: &Slug,
-    earlier: Option<&ledger::model::state::State>,
-    mut screen: AlertScreen,
-) -> AlertScreen {
-    if earlier.is_none() {
-        match backend.alerts.list_shareable_sources(session, slug).await {
-            Ok(sources) if sources.is_empty() => {}
-            Ok(sources) => screen.scan = format!("Scan {} for all readers", sources.join(", ")),
-            // The usual label would not say what the button shares.
-            Err(_) => screen.scan.clear(),
-        }
-    }
-    add_scope_lines(backend, session, slug, earlier, screen).await
-}
-
-#[cfg(feature = "ssr")]
-fn draw_shared(
-    slug: &Slug,
-    state: &ledger::model::state::State,
-    report: service_types::alerts::AlertReport,
-    chart: Option<service_types::alerts::AlertChart>,
-    present: service_types::alerts::Present,
-) -> services::drawn_alert::AlertDrawing {
-    use crate::markup::overview::first_screen::Scene;
-    let service_types::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
-    let scene =
-        Scene { slug, state, view, chart, drift, leads, skipped, fix, present: Some(present) };
-    std::sync::Arc::new(scene.draw())
-}
-
-#[cfg(feature = "ssr")]
-pub(super) async fn draw_alert_screen(
-    alerts: &dyn services::AlertService,
-    session: &services::caller::Session,
-    slug: &Slug,
-    state: &ledger::model::state::State,
-    at: Option<Micros>,
-    report: service_types::alerts::AlertReport,
-) -> AlertScreen {
-    use crate::markup::overview::first_screen::{Scene, is_first_screen};
-    let present = read_present(alerts, session, slug, state, at).await;
-    let mut chart = None;
-    if is_first_screen(state) || present.is_some() {
-        // If the chart fails to load, the overview shows the pinned chart's card, which gives the
-        // reason.
-        chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
-    }
-    let service_types::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
-    Scene { slug, state, view, chart, drift, leads, skipped, fix, present }.draw()
-}
-
-/// A page that shows an earlier time gets no live reading.
-#[cfg(feature = "ssr")]
-pub(super) async fn read_present(
-    alerts: &dyn services::AlertService,
-    session: &services::caller::Session,
-    slug: &Slug,
-    state: &ledger::model::state::State,
-    at: Option<Micros>,
-) -> Option<service_types::alerts::Present> {
-    match at {
-        None => alerts.read_present(session, slug).await.unwrap_or_else(|_| {
-            Some(service_types::alerts::Present::unknown(
-                state.at,
-                "The server could not read it.".to_owned(),
-            ))
-        }),
-        Some(_) => None,
-    }
 }

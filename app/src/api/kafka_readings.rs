@@ -3,9 +3,6 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{redirect_locally, request_context};
-use crate::markup::fragments::LeadersCard;
-#[cfg(feature = "ssr")]
-use crate::markup::overview::leadership_card::draw_leaders_card;
 #[cfg(feature = "ssr")]
 use crate::ui::analysis_links::link_stored_reading;
 use evidence::time::Micros;
@@ -16,16 +13,6 @@ use service_types::error::ApiError;
 #[cfg(feature = "ssr")]
 use service_types::kafka_readings::ShownReading;
 use service_types::kafka_readings::{FollowedPage, ReadingTime};
-
-#[server(prefix = "/rpc", endpoint = "overview-leaders", input = GetUrl, output = Text)]
-pub async fn load_leaders_card(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<LeadersCard, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
-    Ok(draw_leaders_card(backend.as_ref(), &session, &slug, &snapshot.state, at).await)
-}
 
 /// `None` unless the page of the analysis follows the incident.
 #[server(prefix = "/rpc", endpoint = "kafka-reading", input = GetUrl, output = Text)]

@@ -2,9 +2,7 @@
 
 use super::charts::ChartStatus;
 use super::codec::Text;
-use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
-#[cfg(feature = "ssr")]
-use crate::markup::overview::leadership_card::draw_leaders_card;
+use crate::markup::fragments::{RelatedScreen, Room};
 use evidence::time::Micros;
 use ledger::id::{FindingId, HypothesisId, Slug};
 use ledger::model::event::Pin;
@@ -36,8 +34,7 @@ pub struct OverviewData {
     pub(crate) hypothesis_details: Vec<(HypothesisId, HypothesisDetails)>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
-    #[serde(default)]
-    pub(crate) alert_screen: Option<AlertScreen>,
+    pub(crate) room: Room,
     pub(crate) drafts: Drafts,
     #[serde(default)]
     pub(crate) work: Vec<Work>,
@@ -47,8 +44,6 @@ pub struct OverviewData {
     pub(crate) reversals: Reversals,
     #[serde(default)]
     pub(crate) related: RelatedScreen,
-    #[serde(default)]
-    pub(crate) leaders: LeadersCard,
 }
 
 /// `notes` limits the entries of the running note. With `only_shown`, the answer lacks the charts if the
@@ -65,28 +60,26 @@ pub(crate) async fn load_overview_screen(
     let (backend, session, slug) = (backend.as_ref(), &session, &slug);
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = views::overview::build_overview(state, &snapshot.names, viewer, notes);
-    let draw_charts = async {
-        let leaders = draw_leaders_card(backend, session, slug, state, at).await;
-        // The lanes replace every chart that nobody has pinned or watches, and those are slow to draw.
-        let is_replaced = leaders.replaces_stored && state.watch.is_none();
-        if only_shown && is_replaced {
-            return (leaders, ChartCards { seq: state.seq, ..ChartCards::default() });
-        }
-        // The status and the note must stay readable when the charts cannot be drawn.
-        (leaders, backend.reports.draw_chart_cards(session, slug, state).await.unwrap_or_default())
-    };
-    // The leadership and the alert may each wait a second for a slow source.
-    let ((leaders, charts), alert_screen, related) = futures::future::join3(
-        Box::pin(draw_charts),
-        Box::pin(load_alert(backend, session, slug, state, at)),
+    // The sources and the related incidents may each take a second.
+    let (room, related) = futures::future::join(
+        Box::pin(super::room::share_room(backend, session, slug, state, at)),
         Box::pin(super::related::draw_related(backend, session, slug, at)),
     )
     .await;
+    let room = room?;
+    // The axis replaces every chart that nobody has pinned or watches, and those are slow to draw.
+    let has_series = room.has_leaders || room.chart.is_some();
+    let charts =
+        if only_shown && has_series && state.overview_pins.is_empty() && state.watch.is_none() {
+            ChartCards { seq: state.seq, ..ChartCards::default() }
+        } else {
+            // The status and the note must stay readable when the charts cannot be drawn.
+            backend.reports.draw_chart_cards(session, slug, state).await.unwrap_or_default()
+        };
     let pins = charts.cards.iter().map(|card| &card.links.pin);
     let view = OverviewData {
-        leaders,
+        room,
         related: related.unwrap_or_default(),
-        alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: views::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
         drafts: views::overview::offer_drafts(state),
@@ -97,23 +90,4 @@ pub(crate) async fn load_overview_screen(
         hypothesis_details: views::overview::describe_hypotheses(state),
     };
     Ok(Page { frame: snapshot.frame, view })
-}
-
-#[cfg(feature = "ssr")]
-async fn load_alert(
-    backend: &services::Services,
-    session: &services::caller::Session,
-    slug: &Slug,
-    state: &ledger::model::state::State,
-    at: Option<Micros>,
-) -> Option<AlertScreen> {
-    let alerts = backend.alerts.as_ref();
-    if let Ok(Some(report)) = alerts.report_alert(session, slug, state).await {
-        let screen =
-            super::alerts::draw_alert_screen(alerts, session, slug, state, at, report).await;
-        let earlier = at.map(|_| state);
-        let screen = super::alerts::adapt_to_viewer(backend, session, slug, earlier, screen).await;
-        return Some(screen);
-    }
-    crate::markup::overview::history::draw_without_alert(slug, state)
 }

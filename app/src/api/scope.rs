@@ -5,8 +5,6 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{invalid, request_context};
-#[cfg(feature = "ssr")]
-use crate::markup::fragments::AlertScreen;
 use crate::markup::fragments::{ScopeForm, ScopeLines};
 #[cfg(feature = "ssr")]
 use crate::markup::scope::{draw_lines, fill_form};
@@ -120,19 +118,6 @@ fn parse_difference(values: &[String], others: &[String]) -> Result<Vec<Member>,
         })
     };
     values.iter().filter(|value| !others.contains(value)).map(parse).collect()
-}
-
-/// The lines depend on the viewer's access, so they are no part of the alert's shared drawing.
-#[cfg(feature = "ssr")]
-pub(super) async fn add_scope_lines(
-    backend: &Services,
-    session: &Session,
-    slug: &Slug,
-    earlier: Option<&State>,
-    screen: AlertScreen,
-) -> AlertScreen {
-    let scope = draw_scope_lines(backend, session, slug, earlier).await.unwrap_or_default();
-    AlertScreen { scope, ..screen }
 }
 
 /// A page of an earlier time gets the scope of that time, without controls or counts.

@@ -3,11 +3,14 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
+use crate::markup::fragments::SeriesRows;
+use crate::markup::html::Html;
 use evidence::time::Micros;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
 use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
 use service_types::records::{Page, TimestampedEntries};
@@ -128,23 +131,43 @@ pub async fn feed_timeline(
     backend.queries.refresh_timeline_feed(&session, &slug, command_id, evidence).await
 }
 
+/// What the Timeline page starts with.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct TimelineData {
+    pub(crate) view: TimelineView,
+    pub(crate) series: SeriesRows,
+    /// The other rows of the axis.
+    pub(crate) recorded: Html,
+    /// The sequence number of the state shown.
+    pub(crate) seq: u64,
+}
+
 /// The timeline as of `at`, or the current one, with its automatic entries.
 #[server(prefix = "/rpc", endpoint = "timeline-view", input = GetUrl, output = Text)]
 pub async fn read_timeline_view(
     slug: Slug,
     #[server(default)] params: TimelineParams,
     #[server(default)] at: Option<Micros>,
-) -> Result<Page<TimelineView>, ApiError> {
-    use views::timeline::{WIDTH, draw_incident};
+) -> Result<Page<TimelineData>, ApiError> {
+    use crate::markup::overview::axis::{Series, read_sources};
+    use views::time_axis::{Links, RecordedRows};
     use views::timeline_list::{PAGE_SIZE, listed_items, timeline_view};
 
-    let snapshot = super::load_snapshot(&slug, at).await?;
-    let (state, names, zone) = (&snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
+    let (state, names, zone) = (&*snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());
     let items = listed_items(state, names, params.lanes, params.axis);
-    let mut view = timeline_view(state, names, &items, params, PAGE_SIZE);
-    if let Some((_, drawing)) = draw_incident(state, &items, (&slug, zone), params, WIDTH) {
-        view.page.drawing = drawing;
-    }
+    let readings = Box::pin(read_sources(&backend, &session, &slug, state, at)).await;
+    let series = Series::load(&backend, &session, &slug, state, &readings).await;
+    let series = super::room::draw_series_rows(&backend, &series, &items, params).await;
+    let (links, present) = (Links { slug: &slug, params }, series.present);
+    let rows = RecordedRows { state, items: &items, found: &series.found, links, zone, present };
+    let view = TimelineData {
+        view: timeline_view(state, names, &items, params, PAGE_SIZE),
+        recorded: series.window.map(|window| rows.draw(window)).unwrap_or_default(),
+        series,
+        seq: state.seq,
+    };
     Ok(Page { frame: snapshot.frame, view })
 }
 

@@ -7,4 +7,5 @@ pub(crate) mod inline;
 pub mod menu;
 pub mod refresh;
 pub(crate) mod run_status;
+pub(crate) mod time_axis;
 pub mod time_range;

@@ -1,16 +1,16 @@
 //! The dashboard of an incident.
 
-pub(crate) mod alert;
+pub(crate) mod axis;
 mod decisions;
 pub(crate) mod dialogs;
 pub(crate) mod first_steps;
-mod hypotheses;
-mod leaders;
+pub(crate) mod follow;
+pub(crate) mod hypotheses;
+pub(crate) mod leads;
 mod note_card;
 pub(crate) mod page;
 mod related;
 mod set_aside;
 pub(crate) mod summary;
-mod timeline;
 mod title;
 mod work;

@@ -1,7 +1,6 @@
-//! The wall display: one screen, without controls, that can be read across a room.
+//! The wall display: the overview's cards in larger type and without controls, to be read across a room.
 //!
-//! The server draws it in `markup::wall`. The `page` loads it again every few seconds, and `fit` then
-//! leaves out the rows for which the display has no room.
+//! The `page` keeps them current, and `fit` makes them fit the display.
 
 mod fit;
 pub(crate) mod page;

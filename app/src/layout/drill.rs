@@ -1,7 +1,7 @@
-//! Says on every page of a drill that its cluster is simulated.
+//! Says in the header of a drill that its cluster is simulated.
 
 use super::navigation::use_navigation;
-use crate::ui::status::{Tone, notice};
+use crate::ui::icon::{Icon, icon};
 use ledger::model::state::State;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,12 @@ pub(super) fn render_drill_notice() -> AnyView {
                 "Its simulated cluster now plays a later drill, so this one takes no more queries."
             }
         };
-        Some(notice(Tone::Info, view! { <b>"This is a drill. "</b> {text} }))
+        Some(view! {
+            <details class="menu-anchor drill-notice">
+                <summary class="badge info">"Drill" {icon(Icon::Down)}</summary>
+                <p class="menu"><b>"This is a drill. "</b> {text}</p>
+            </details>
+        })
     };
     render.into_any()
 }

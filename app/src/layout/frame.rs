@@ -1,9 +1,9 @@
 //! Loads an incident page and surrounds it with the sidebar, header and overlays.
 
 use super::connection::ConnectionNotice;
-use super::drill::render_drill_notice;
 use super::header::IncidentHeader;
 use super::history::AsOfBanner;
+use super::inbox::Inbox;
 use super::loading::render_loading;
 use super::navigation::{Navigation, load_navigation};
 use super::overlays::{InitialDialog, OverlayHost};
@@ -151,15 +151,15 @@ fn render(loaded: LoadedPage, navigation: Navigation, dialog: InitialDialog) -> 
     let page = provide_page(frame, needs_state);
     provide_navigation(navigation);
     follow_wall_parameter(page);
+    let inbox = Inbox::new(page);
+    provide_context(inbox);
     let past = use_context::<Live>().unwrap_or_default().past;
     view! {
         <div class="shell" class:past=move || past.is_on()>
             <IncidentSidebar page/>
             <div class="workspace">
-                <IncidentHeader page tab/>
-                <div class="banners">
-                    {render_drill_notice()} <AsOfBanner page/> <ConnectionNotice/>
-                </div>
+                <IncidentHeader page tab inbox/>
+                <div class="banners"><AsOfBanner page/> <ConnectionNotice/></div>
                 {body(page)}
             </div>
             <OverlayHost page/>

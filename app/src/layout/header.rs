@@ -1,6 +1,7 @@
 //! The bar above every incident page: severity, title, status and menus.
 
 use super::commands::{add_items, incident_items, status_items};
+use super::drill::render_drill_notice;
 use super::frame::Tab;
 use super::history::TimeMenu;
 use super::inbox::{Inbox, render_button, render_strip};
@@ -24,10 +25,9 @@ use leptos::prelude::*;
 use views::header::Header;
 
 #[component]
-pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
+pub fn IncidentHeader(page: PageContext, tab: Tab, inbox: Inbox) -> impl IntoView {
     focus_after_navigation();
     let (header, navigation, clock) = (page.header, use_navigation(), use_clock());
-    let inbox = Inbox::new(page);
     let title = move || header.read().title.clone();
     let call = move || {
         let href = navigation.read().call_link.clone()?;
@@ -60,6 +60,7 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
                 <div class="topbar-facts">
                     {move || status_badge(page)}
                     {private}
+                    {render_drill_notice()}
                     <span>
                         <span class="meta">{move || label_duration(&header.read(), &navigation.read())}</span>
                         {move || format_duration(&header.read(), &navigation.read(), clock.get())}
@@ -79,7 +80,7 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
                     {move || menu("Incident actions", incident_items(page))}
                 </div>
             </header>
-            {render_strip(inbox, tab)}
+            {(tab != Tab::WarRoom).then(|| render_strip(inbox, tab))}
         </div>
         <div class="banners"><WatchLine page/> {move || ledger_problems(&header.read())}</div>
     }
@@ -109,7 +110,7 @@ fn document_title(page: PageContext, tab: Tab, inbox: Inbox) -> impl IntoView {
     view! { <PageTitle text/> }
 }
 
-fn severity_badge(page: PageContext) -> AnyView {
+pub(crate) fn severity_badge(page: PageContext) -> AnyView {
     let current = page.header.read().severity;
     let class = crate::format::severity_class(current);
     let items = (1..=5).filter(|level| *level != current && page.coordinates()).map(|level| {
@@ -122,7 +123,7 @@ fn severity_badge(page: PageContext) -> AnyView {
     badge_menu("Severity", class, format!("SEV {current}"), items.collect())
 }
 
-fn status_badge(page: PageContext) -> AnyView {
+pub(crate) fn status_badge(page: PageContext) -> AnyView {
     let (class, text) = page.header.with(|header| match header.closed {
         Some(_) => ("badge neutral", "closed"),
         None => (state_class(header.state), state_word(header.state)),

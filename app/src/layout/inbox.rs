@@ -1,4 +1,4 @@
-//! The inbox: its button, its dialog, and the strip that shows its top under the header.
+//! The inbox: its button, its dialog, and the strip that shows its most urgent message.
 //!
 //! [`views::inbox`] computes the messages. This browser remembers which of them were read.
 
@@ -9,8 +9,8 @@ mod unread;
 
 pub(super) use dialog::inbox_dialog;
 pub(crate) use message::render_message;
-pub(super) use strip::render_strip;
-pub(super) use unread::Inbox;
+pub(crate) use strip::render_strip;
+pub(crate) use unread::Inbox;
 
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};

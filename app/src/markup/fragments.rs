@@ -1,62 +1,61 @@
 //! The drawn parts of pages, as the server sends them to the browser.
 
 use crate::markup::html::Html;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
+use views::time_axis::FoundChange;
 
 /// A page that has had no new reading for this long has lost its server.
 pub(crate) const CURRENT_SECS: i64 = 60;
 
-/// What the overview shows of the incident's alert. The server draws its parts, which keeps their
-/// code out of the overview's download. Each may be empty.
+/// The time axis and the leads, as the overview and the wall show them. Each part may be empty.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AlertScreen {
-    /// Whether the alert and its leads fill the page. Otherwise the alert takes one line.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+pub struct Room {
+    /// The heading for a fault that has recurred or drifted.
+    pub(crate) history: Html,
+    /// The axis, with what qualifies it and the verdict of the last action.
+    pub(crate) axis: Html,
+    /// The values of the axis.
+    pub(crate) table: Html,
+    /// The result that its first row draws.
+    pub(crate) chart: Option<EvidenceId>,
+    pub(crate) has_rules: bool,
+    pub(crate) has_leaders: bool,
+    pub(crate) has_onset: bool,
+    /// Whether Kafka is read, although there may be no counts yet.
+    pub(crate) follows_kafka: bool,
+    /// Set while a source is read. After this time, the axis no longer describes the present.
+    pub(crate) current_until: Option<Micros>,
+    pub(crate) offers: Vec<Offer>,
+    /// Whether the leads are the page's main statement.
     pub(crate) is_first_screen: bool,
     pub(crate) is_running: bool,
-    pub(crate) has_onset: bool,
-    /// The chart that `plot` draws.
-    pub(crate) chart: Option<EvidenceId>,
-    /// The alert's name, its runbook, its figure and the onset.
-    pub(crate) caption: Html,
-    /// The chart and the changes beneath it.
-    pub(crate) plot: Html,
     /// The list of leads, or else the headline and the ranked leads, and what was left out.
     pub(crate) leads: Html,
-    /// The style that aligns the charts in `leads` with `plot`.
-    #[serde(default)]
-    pub(crate) leads_style: String,
+    /// Counts the leads that only What changed lists.
     pub(crate) others: String,
-    pub(crate) map: Html,
-    /// What the chart measures.
-    #[serde(default)]
-    pub(crate) title: String,
-    /// The state of the alert, and its value now.
-    #[serde(default)]
-    pub(crate) now: Html,
-    /// The lanes of the alert rules.
-    #[serde(default)]
-    pub(crate) other_alerts: Html,
-    /// The heading for a fault that has recurred or drifted.
-    #[serde(default)]
-    pub(crate) history: Html,
-    /// What follows that heading. On the overview, it takes the place of `other_alerts`.
-    #[serde(default)]
-    pub(crate) history_plot: Html,
-    /// Set while the source is read. After this time, `now` no longer describes the present.
-    #[serde(default)]
-    pub(crate) current_until: Option<Micros>,
-    #[serde(default)]
-    pub(crate) offers: Vec<Offer>,
     /// The label of the button that starts a first look. Empty if none can be started.
-    #[serde(default)]
     pub(crate) scan: String,
-    /// The label of the button that scans the first episode or the start of a climb. May be empty.
-    #[serde(default)]
+    /// The label of the button that scans the first episode or the start of a climb.
     pub(crate) origin_scan: String,
-    #[serde(default)]
     pub(crate) scope: ScopeLines,
+}
+
+/// The rows of the Timeline page that come from the sources.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeriesRows {
+    pub(crate) rows: Html,
+    /// Their values.
+    pub(crate) table: Html,
+    /// The range that they were drawn for.
+    pub(crate) window: Option<Window>,
+    /// The range of the overview's axis, which that of the page covers by default.
+    pub(crate) usual_window: Option<Window>,
+    /// The time of the newest live reading.
+    pub(crate) present: Option<Micros>,
+    pub(crate) found: Vec<FoundChange>,
 }
 
 /// Something that Inquest has noticed, and that is recorded only if a person chooses.
@@ -130,18 +129,6 @@ pub(crate) struct ScopeOption {
     pub kind: String,
     pub remark: String,
     pub is_member: bool,
-}
-
-/// The overview's card "Leadership per broker".
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct LeadersCard {
-    /// Empty if there is no card.
-    pub(crate) html: Html,
-    /// The time of the counts, while they are live.
-    pub(crate) live_at: Option<Micros>,
-    pub(crate) is_followed: bool,
-    /// Whether the lanes are drawn, and nobody has pinned a chart.
-    pub(crate) replaces_stored: bool,
 }
 
 /// A token in a list. The server formats its texts, which keeps that code out of the browser's

@@ -1,13 +1,14 @@
-//! The parts of the overview that the server draws. Start at `first_screen`.
+//! The parts of the overview and the wall that the server draws. Start at `room`.
 
+pub(crate) mod axis;
 mod episode_bars;
-pub(crate) mod first_screen;
-pub(crate) mod history;
-pub(crate) mod lanes;
-pub(crate) mod leadership_card;
+mod history;
+mod lanes;
+mod leads;
 mod offers;
 mod order;
 pub(crate) mod present;
 pub(crate) mod related_list;
+pub(crate) mod room;
 mod same_metric;
-pub(crate) mod two_facts;
+mod two_facts;

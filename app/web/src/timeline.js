@@ -4,8 +4,7 @@
 import { listen, tell } from "./cursor.js";
 
 /**
- * @param {HTMLElement} element holds the drawing, whose `data-axis` says which times stand where: `from to` in milliseconds since 1970, then
- *   the pixels of the two
+ * @param {HTMLElement} element the axis. The `data-axis` of its row of times has its range: `from to` in milliseconds since 1970
  * @returns {{ destroy(): void }}
  */
 export function enhance(element) {
@@ -14,25 +13,22 @@ export function enhance(element) {
   const line = Object.assign(document.createElement("div"), { className: "tl-cursor", hidden: true });
   const words = document.createElement("span");
   line.append(words);
-  element.after(line);
+  element.append(line);
 
-  /** The drawing, its times and where they stand within the page. */
+  /** The range of the axis, and where its plots stand within the page. */
   const axis = () => {
-    const drawing = element.querySelector("svg[data-axis]");
-    if (!drawing) return undefined;
-    const [from, to, left, right] = drawing.dataset.axis.split(" ").map(Number);
-    return { from, to, left, right, box: drawing.getBoundingClientRect() };
+    const times = element.querySelector("[data-axis]");
+    if (!times) return undefined;
+    const [from, to] = times.dataset.axis.split(" ").map(Number);
+    return { from, to, box: times.getBoundingClientRect() };
   };
 
   function stand(at) {
     const found = axis();
     line.hidden = at === null || !found || at < found.from || at > found.to;
     if (line.hidden) return;
-    const x = found.left + ((at - found.from) / (found.to - found.from)) * (found.right - found.left) - element.scrollLeft;
-    line.hidden = x < 0 || x > element.clientWidth;
-    line.style.left = `${element.offsetLeft + x}px`;
-    line.style.top = `${element.offsetTop}px`;
-    line.style.height = `${element.clientHeight}px`;
+    const x = found.box.left + ((at - found.from) / (found.to - found.from)) * found.box.width;
+    line.style.left = `${x - element.getBoundingClientRect().left}px`;
     // `Thu, 10 Sep 2026 13:18:05 GMT`: a window may be months long.
     const written = new Date(at).toUTCString();
     words.textContent = `${written.slice(5, 11)} ${written.slice(17, 25)}`;
@@ -43,7 +39,7 @@ export function enhance(element) {
     ({ clientX }) => {
       const found = axis();
       if (!found) return;
-      const part = (clientX - found.box.left - found.left) / (found.right - found.left);
+      const part = (clientX - found.box.left) / found.box.width;
       const at = part >= 0 && part <= 1 ? Math.round(found.from + part * (found.to - found.from)) : null;
       stand(at);
       tell(element, at);
@@ -57,19 +53,17 @@ export function enhance(element) {
   element.addEventListener("pointerleave", leave, { signal });
   listen(element, stand, signal);
 
-  // A new drawing takes the mark with it that had the focus: the same mark gets it back, or else the drawing.
+  // A new drawing takes the mark with it that had the focus: unless the page has found that mark again, the axis gets it.
   let focused = null;
   element.addEventListener("focusin", ({ target }) => (focused = target === element ? null : target), { signal });
   // Whether the mark was left or taken away shows once this is over.
   element.addEventListener("focusout", () => queueMicrotask(() => element.contains(focused) && (focused = null)), { signal });
   const redrawn = new MutationObserver(() => {
     if (!focused || element.contains(focused)) return;
-    const address = focused.getAttribute("href");
-    const same = [...element.querySelectorAll("a")].find((mark) => mark.getAttribute("href") === address);
     focused = null;
-    if (document.activeElement === document.body) (same ?? element).focus({ preventScroll: true });
+    setTimeout(() => document.activeElement === document.body && element.focus({ preventScroll: true }));
   });
-  redrawn.observe(element, { childList: true });
+  redrawn.observe(element, { childList: true, subtree: true });
 
   return {
     destroy() {

@@ -18,7 +18,10 @@ mod values;
 
 pub use bars::{Bar, BarChart, Status, Tone};
 pub(crate) use figure::wrap_aligned_plot;
-pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, LeadershipFigure, name_unit};
+pub use figure::{
+    AxisRows, DrawnLanes, EffectFigure, EffectRow, Figure, FigureOptions, LeadershipFigure,
+    name_unit,
+};
 pub use level_lanes::{LevelLane, draw_level_lanes};
 pub use over_time::{Overlay, draw_histogram};
 

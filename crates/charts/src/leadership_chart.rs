@@ -8,7 +8,9 @@
 //! | `segments`, `rows`, `scene` | What a layout shows, and which brokers it folds |
 //! | `frame`, `paint`, `option` | The series of one width, which the engine has ECharts draw |
 //! | `text`, `labels`, `table`, `plan` | The text around that drawing, and the finished markup |
+//! | `axis_lanes` | The same lanes as rows of the [time axis](views::time_axis) |
 
+mod axis_lanes;
 mod episodes;
 mod frame;
 mod headline;
@@ -26,7 +28,9 @@ mod table;
 mod tests;
 mod text;
 
+pub use axis_lanes::AxisLanes;
 pub use headline::LeadershipHeadline;
+pub(crate) use plan::stretch_drawing;
 pub use plan::{LeadershipPlan, SizedOption};
 
 use crate::Marker;
@@ -34,7 +38,6 @@ use crate::inline::Status;
 use evidence::time::{Micros, Window};
 use kafka::Circumstances;
 use safe_html::Html;
-use std::ops::Range;
 
 /// How many partitions each broker leads at a chosen time, and how many it led before and after.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -90,9 +93,6 @@ pub enum LeadershipLayout {
     Page,
     /// Bars while the skew lasts, and lanes afterwards.
     Card,
-    /// Like a card, in large type. Its lanes cover exactly the chart's window, and have neither ticks
-    /// nor markers, because the wall draws those for all its lanes.
-    Wall,
     /// Lanes and bars for a document.
     Figure,
 }
@@ -104,9 +104,6 @@ pub struct DrawnLeadership {
     pub html: Html,
     /// One drawing that includes its key. Only [`LeadershipLayout::Figure`] has it.
     pub svg: Html,
-    /// Where the lanes of the widest drawing begin and end, in percent of its width. On the wall, that
-    /// holds for every width. `None` without lanes.
-    pub lanes_percent: Option<Range<f64>>,
 }
 
 impl LeadershipBroker {

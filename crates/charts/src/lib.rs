@@ -9,10 +9,12 @@
 //! | `names`, `palette`, `outliers`, `gaps` | The names, colours, outliers and missing samples of series |
 //! | `lines`, `bars`, `binary`, `effect` | Charts of series, tables, on/off states and actions |
 //! | `leadership_chart` | The chart of partition leadership, in all its layouts |
+//! | `axis_metric` | The metric on the [time axis](views::time_axis) |
 //! | `crop`, `markers`, `shading` | A chart's time range, markers and episodes |
 //! | `echarts` | Rendering as an ECharts option |
 //! | `inline` | Rendering as static HTML |
 
+mod axis_metric;
 mod bars;
 mod binary;
 mod crop;
@@ -29,10 +31,11 @@ mod outliers;
 mod palette;
 mod shading;
 
+pub use axis_metric::MetricPlot;
 pub use effect::{EffectChart, Side};
 pub use leadership_chart::{
-    DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline, LeadershipLayout,
-    LeadershipPlan, LedSpan, SizedOption,
+    AxisLanes, DrawnLeadership, LeadershipBroker, LeadershipChart, LeadershipHeadline,
+    LeadershipLayout, LeadershipPlan, LedSpan, SizedOption,
 };
 pub use markers::{Annotation, Marker};
 pub use model::Chart;

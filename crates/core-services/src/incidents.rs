@@ -1,6 +1,5 @@
 //! Keeps incidents in memory, appends their events, and forgets what was redacted or deleted.
 
-pub mod alert_drawing;
 pub mod alert_facts;
 pub(crate) mod append;
 mod blobs;
@@ -14,6 +13,7 @@ pub mod open_runs;
 pub(crate) mod orphans;
 pub mod purge;
 pub(crate) mod redactions;
+pub mod shared_drawing;
 pub(crate) mod shared_reads;
 mod spare_state;
 pub(crate) mod sweep;

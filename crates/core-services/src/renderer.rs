@@ -79,7 +79,7 @@ impl ChartRenderer {
     }
 
     /// Like [`Self::draw`], but adds no defaults, labels or footer.
-    pub(super) async fn draw_laid_out(&self, option: SizedOption) -> Result<Arc<str>, RenderError> {
+    pub async fn draw_laid_out(&self, option: SizedOption) -> Result<Arc<str>, RenderError> {
         let size = Size { width: option.width, height: option.height };
         self.draw_with("drawLaidOut", option.json, size).await
     }

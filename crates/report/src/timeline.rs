@@ -21,9 +21,8 @@ use ledger::model::state::{State, TimelineEntry};
 use ledger::rules::{incident_start, milestone_times};
 use ledger::text::{Prose, single_line};
 use std::collections::{BTreeMap, BTreeSet};
-use views::timeline_drawing::{
-    Axis, Item, Kind, LEGEND, Lanes, Links, extent, format_occurred, items, layout, svg_for,
-};
+use views::time_axis::draw_file;
+use views::timeline_drawing::{Axis, Item, Kind, Lanes, extent, format_occurred, items};
 use views::timeline_list::step_entries;
 
 /// In pixels, chosen to fit an A4 page.
@@ -113,17 +112,10 @@ fn draw(state: &State, shown: &BTreeSet<AnyId>) -> Vec<Block> {
     let Some(window) = extent(&list, Axis::Occurred).filter(|_| list.len() > 1) else {
         return Vec::new();
     };
-    let drawing = |window: Window| {
-        svg_for(
-            state,
-            &layout(&list, window, Axis::Occurred, LANE_WIDTH),
-            &list,
-            &Links { thing: None, window: None, zone: None },
-        )
-    };
+    let drawing = |window| draw_file(state, &list, window, Axis::Occurred, LANE_WIDTH);
     let [from, to] = [window.start, window.end].map(Micros::day_time);
     let caption = format!(
-        "{LEGEND} Numbers: clusters of nearby entries. {} UTC.",
+        "A line beneath an entry shows how long it lasted, and a number counts the entries near it. {} UTC.",
         format_time_range(&from, &to)
     );
     let mut blocks = vec![Block::Drawing { svg: drawing(window), caption: Prose(caption) }];

@@ -6,9 +6,12 @@ use ledger::id::{ActionId, AnyId};
 use ledger::model::event::{Milestone, Pin};
 use ledger::model::state::{EvidenceKind, Progress, State};
 use ledger::rules::Verdict;
+use safe_html::Html;
 use serde::{Deserialize, Serialize};
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
 use views::chip::Chips;
+use views::time_axis::Metric;
 
 /// Starts the view of a pinned action's chart. The action's ID follows.
 pub const ACTION_VIEW: &str = "action=";
@@ -70,7 +73,7 @@ impl ChartLinks {
 }
 
 /// A chart that needs no script.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ChartCard {
     pub title: String,
     /// The key figure; may be empty.
@@ -86,6 +89,20 @@ pub struct ChartCard {
     /// The latest actions in the chart's window, with their titles.
     pub actions: Vec<(ActionId, String, Option<Verdict>)>,
     pub links: ChartLinks,
+    /// Its lines, if it can take the first row of the time axis. They stay on the server.
+    #[serde(skip)]
+    pub metric: Option<Arc<Metric>>,
+}
+
+/// A metric on the time axis.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DrawnMetric {
+    pub plot: Html,
+    pub legend: Html,
+    /// Its values.
+    pub table: Html,
+    /// Why the plot has only its labels.
+    pub failure: Option<String>,
 }
 
 impl ChartCard {
@@ -99,6 +116,7 @@ impl ChartCard {
             html: String::new(),
             actions: Vec::new(),
             links,
+            metric: None,
         }
     }
 }

@@ -3,8 +3,8 @@
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use kafka::Circumstances;
+use safe_html::Html;
 use serde::{Deserialize, Serialize};
-use std::ops::Range;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Leaders {
@@ -40,18 +40,6 @@ impl Leaders {
         let starts = self.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
         // A first reading without a history has spans of one second.
         Some(Window { start: starts.min()?, end: self.at }).filter(|window| window.secs() > 1)
-    }
-
-    /// Whether every broker is there, and has led the same number since shortly before `onset`.
-    pub fn is_steady_since(&self, onset: Micros) -> bool {
-        /// A move of leaders can take this long to show in the metric that dates the onset.
-        const LEAD_IN_SECS: i64 = 120;
-        let start = onset.plus_secs(-LEAD_IN_SECS);
-        let is_steady = |broker: &BrokerLeaders| {
-            let mut spans = broker.spans.iter().filter(|span| span.end > start);
-            broker.led.is_some_and(|led| spans.all(|span| span.led == led))
-        };
-        self.balance != Balance::BrokerMissing && self.brokers.iter().all(is_steady)
     }
 }
 
@@ -146,19 +134,7 @@ impl BrokerState {
     }
 }
 
-/// Where the chart of [`Leaders`] is shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LeadersLayout {
-    /// No chart at all.
-    Headline,
-    Card,
-    /// The lanes cover exactly `axis`. Without one, the chart has bars alone.
-    Wall {
-        axis: Option<Window>,
-    },
-}
-
-/// The chart of [`Leaders`], and its headline.
+/// The lanes of [`Leaders`] on the time axis, and their headline.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DrawnLeaders {
     /// The first sentence of the headline, as text.
@@ -167,8 +143,9 @@ pub struct DrawnLeaders {
     pub rest: String,
     /// Whether the lead describes trouble that still lasts.
     pub is_alarming: bool,
-    /// Markup in which all user text is escaped.
-    pub html: String,
-    /// Where the lanes begin and end, in percent of the chart's width. `None` if it has bars instead.
-    pub lanes_percent: Option<Range<f64>>,
+    pub lanes: Html,
+    /// The values of every broker.
+    pub table: Html,
+    /// Why the lanes have only their labels.
+    pub failure: Option<String>,
 }

@@ -1,7 +1,7 @@
 //! Starts incidents from alerts, relates them to each other, and changes their scope.
 
 use crate::caller::Session;
-use crate::drawn_alert::{AlertDrawing, DrawAlert};
+use crate::shared_drawing::{Drawing, PendingDrawing, Readings};
 use async_trait::async_trait;
 use ledger::id::{Slug, TimelineEntryId};
 use ledger::model::command::{CommandResult, NewStream};
@@ -59,14 +59,16 @@ pub trait AlertService: Send + Sync {
         slug: &Slug,
     ) -> Result<Option<Present>, ApiError>;
 
-    /// Draws the alert once for all callers who get the same state and the same present, so all must
-    /// pass the same `draw`. `None` if there is nothing to share, such as without a present.
-    async fn share_alert_drawing(
+    /// Runs `draw` once for all callers who have the same state and the same readings, so it must
+    /// depend on nothing else. `state` is the present one.
+    async fn share_drawing(
         &self,
         session: &Session,
         slug: &Slug,
-        draw: DrawAlert,
-    ) -> Result<Option<AlertDrawing>, ApiError>;
+        state: &State,
+        readings: &Readings,
+        draw: PendingDrawing<'_>,
+    ) -> Result<Drawing, ApiError>;
 
     /// Makes the crossings of a level the episodes of an incident without an alert, in place of any
     /// earlier level. The result's hint says whether Inquest follows it from now on.

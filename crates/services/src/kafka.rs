@@ -3,7 +3,7 @@
 
 use crate::caller::Session;
 use async_trait::async_trait;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::model::state::State;
 use service_types::consumer_groups::{
@@ -11,7 +11,7 @@ use service_types::consumer_groups::{
 };
 use service_types::error::ApiError;
 use service_types::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
-use service_types::leaders::{DrawnLeaders, Leaders, LeadersLayout};
+use service_types::leaders::{DrawnLeaders, Leaders};
 use service_types::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapQueryForm, QueueMapSubmission,
     RunStarted,
@@ -84,12 +84,13 @@ pub trait KafkaService: Send + Sync {
         at: Option<Micros>,
     ) -> Result<Option<Leaders>, ApiError>;
 
-    /// Draws counts that the caller has read. Viewers of the same counts share one drawing.
+    /// Draws counts that the caller has read, in at most `max_rows` lanes.
     async fn draw_leaders(
         &self,
         leaders: &Leaders,
-        layout: LeadersLayout,
-    ) -> Result<DrawnLeaders, ApiError>;
+        window: Window,
+        max_rows: usize,
+    ) -> DrawnLeaders;
 
     /// `None` unless the page of this analysis follows the incident.
     async fn follow_page(

@@ -11,7 +11,6 @@ pub mod backend;
 pub mod batch;
 mod calculations;
 pub mod caller;
-pub mod drawn_alert;
 mod files;
 mod incidents;
 mod kafka;
@@ -20,6 +19,7 @@ mod members;
 mod queries;
 mod redactions;
 mod reports;
+pub mod shared_drawing;
 mod writes;
 
 pub use accounts::AccountService;

@@ -3,16 +3,18 @@
 use crate::batch::Batch;
 use crate::caller::Session;
 use async_trait::async_trait;
+use evidence::time::Window;
 use ledger::claim::Claim;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 use report::model::Report;
 use report::published::LaterRetractions;
-use service_types::charts::{ChartCards, ProofSize};
+use service_types::charts::{ChartCards, DrawnMetric, ProofSize};
 use service_types::error::ApiError;
 use views::proof::{Proof, ProofRequest, Proofs};
 use views::steps::StepsView;
+use views::time_axis::Metric;
 
 #[async_trait]
 pub trait ReportService: Send + Sync {
@@ -23,6 +25,10 @@ pub trait ReportService: Send + Sync {
         slug: &Slug,
         state: &State,
     ) -> Result<ChartCards, ApiError>;
+
+    /// Draws the first row of the time axis. `None` if no sample lies in `window`.
+    async fn draw_metric(&self, metric: Metric, window: Window, title: &str)
+    -> Option<DrawnMetric>;
 
     /// The steps of a hypothesis with their evidence.
     async fn draw_steps(

@@ -10,14 +10,12 @@ use crate::hypothesis_standing::{Standing, needs_answer, remark_on_standing};
 use crate::investigation::{WrittenView, version_view, written_view};
 use crate::item_title::describe_stale_summary;
 use crate::note_feed::{NoteFeed, build_feed};
-use crate::parts::Attribution;
 use crate::question::{QuestionRow, question_row};
-use crate::timeline_list::{StripEntry, list_key_entries};
 use ledger::access::team::can_start_solo;
 use ledger::id::{ActorId, HypothesisId, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::event::IncidentState;
-use ledger::model::state::{Hypothesis, LifecycleChange, State};
+use ledger::model::state::{Hypothesis, State};
 use ledger::rules::drafts::{Drafts, draft_summary};
 use ledger::rules::titles::short_title;
 use ledger::rules::{self, CausalRole};
@@ -32,9 +30,6 @@ pub struct Overview {
     pub summary: StatusSummary,
     /// Set until the investigation has its first result.
     pub setup: Option<SetupProgress>,
-    /// The handover to the viewer, until they write their first update.
-    pub handover: Option<Attribution>,
-    pub timeline: Vec<StripEntry>,
     pub hypotheses: Vec<HypothesisSummary>,
     /// Open questions, newest first.
     pub questions: Vec<QuestionRow>,
@@ -136,8 +131,6 @@ pub fn build_overview(
     Overview {
         summary: build_summary(&context),
         setup: setup_progress(state),
-        handover: pending_handover(&context),
-        timeline: list_key_entries(state),
         hypotheses: hypothesis_summaries(state),
         questions,
         contradictions,
@@ -189,19 +182,4 @@ fn setup_progress(state: &State) -> Option<SetupProgress> {
         can_start_solo: can_start_solo(state),
         query_stream: with_source.next().map(|stream| stream.key.clone()),
     })
-}
-
-fn pending_handover(context: &ViewContext<'_>) -> Option<Attribution> {
-    let (state, viewer) = (context.state, context.viewer);
-    let (handover, successor) =
-        state.lifecycle.iter().rev().find_map(|entry| match &entry.change {
-            LifecycleChange::HandedOver { to } => Some((&entry.stamp, to)),
-            _ => None,
-        })?;
-    let notes = state.paragraphs.values().map(|paragraph| &paragraph.written);
-    let mut updates = notes.chain(state.stand.iter().map(|status| &status.stamp));
-    let is_pending = successor == viewer
-        && handover.by != *viewer
-        && !updates.any(|update| update.seq > handover.seq && update.by == *viewer);
-    is_pending.then(|| context.attribution(handover))
 }

@@ -1,16 +1,17 @@
-//! The timeline page: the drawing, its entries and the gaps between them.
+//! The timeline page: its range, its entries and the gaps between them.
 
 use crate::chip::{Chips, chip_of};
-use crate::timeline_drawing::{
-    Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg_for,
-};
-use evidence::time::{Micros, Window, Zone, parse_timestamp};
+use crate::time_axis::{draw_file, join_windows};
+use crate::timeline_drawing::{Axis, Item, Kind, Lanes, Revision, extent, gaps, items};
+use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::{AnyId, QuestionId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::event::{Cite, IncidentState, Occurred, Provenance};
 use ledger::model::state::{Question, State};
 use ledger::rules::retraction_impact::RetractionImpact;
-use ledger::rules::{Feed, MilestoneTime, feeds, milestone_times, onset, state_since};
+use ledger::rules::{
+    Feed, MilestoneTime, feeds, incident_start, milestone_times, onset, state_since,
+};
 use ledger::text::{Prose, citations};
 use serde::{Deserialize, Serialize};
 
@@ -18,8 +19,8 @@ const MAX_ROWS: usize = 60;
 /// The default window includes entries this long before the onset, where the trigger often is.
 const LEAD_IN_SECS: i64 = 3_600;
 const MAX_GAPS: usize = 6;
-/// Default lane width in pixels, used when the viewport has not been measured.
-pub const WIDTH: f64 = 1_013.0;
+/// The plot of a downloaded picture, in pixels.
+const FILE_WIDTH: f64 = 1_000.0;
 
 /// The URL parameters of the timeline page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,8 +106,6 @@ pub struct TimelinePage {
     pub whole: Option<Window>,
     /// The busiest days and their entry counts.
     pub days: Vec<(Micros, u32)>,
-    /// An SVG element with its text already escaped.
-    pub drawing: String,
     /// Entries within the window, newest first.
     pub rows: Vec<TimelineRow>,
     /// Number of entries in the window omitted from `rows`.
@@ -152,44 +151,30 @@ pub struct TimelineRow {
     pub pinned: bool,
 }
 
-/// Builds the page. `zone` is displayed in addition to UTC.
-pub fn timeline_page(
-    state: &State,
-    names: &Names,
-    slug: &Slug,
-    params: TimelineParams,
-    zone: Option<&Zone>,
-) -> TimelinePage {
-    let items = items(state, names, params.lanes, params.axis);
-    let drawing = draw_incident(state, &items, (slug, zone), params, WIDTH)
-        .map(|(_, drawing)| drawing)
-        .unwrap_or_default();
-    TimelinePage { drawing, ..page_of(state, &items, params) }
-}
-
-/// Draws a window of the timeline, with the onset, short titles and entry types of an incident.
-pub fn draw_incident(
+/// The range of the axis. By default, it also covers the `series` above the items.
+pub fn choose_window(
     state: &State,
     items: &[Item],
-    page: (&Slug, Option<&Zone>),
     params: TimelineParams,
-    width: f64,
-) -> Option<(Window, String)> {
-    draw_linked(state, items, page, params, onset(state), width)
-}
-
-fn draw_linked(
-    state: &State,
-    items: &[Item],
-    (slug, zone): (&Slug, Option<&Zone>),
-    params: TimelineParams,
-    onset: Option<Micros>,
-    width: f64,
-) -> Option<(Window, String)> {
-    let window = resolve_window(items, params, onset).filter(|_| !items.is_empty())?;
-    let (item_prefix, window_prefix) = (format!("/i/{slug}/"), window_url_prefix(slug, params));
-    let links = Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone };
-    Some((window, svg_for(state, &layout(items, window, params.axis, width), items, &links)))
+    series: Option<Window>,
+) -> Option<Window> {
+    let own = resolve_window(items, params, onset(state));
+    match (params.from, params.to) {
+        (None, None) => {
+            let window = own.into_iter().chain(series).reduce(join_windows);
+            // While the incident lasts, the axis also reaches the newest hypothesis.
+            let raised = state.hypotheses.values().map(|hypothesis| hypothesis.noted.at).max();
+            let latest = raised.filter(|_| !state.is_over() || window.is_none());
+            match (window, latest) {
+                (Some(window), Some(at)) if at > window.end => {
+                    Some(Window { end: state.at, ..window })
+                }
+                (None, Some(_)) => Window::new(incident_start(state), state.at.plus_secs(1)),
+                _ => window,
+            }
+        }
+        _ => own.or(series),
+    }
 }
 
 /// Draws the timeline without links, for exports.
@@ -200,8 +185,7 @@ pub fn draw_standalone(
 ) -> Option<(Window, String)> {
     let items = items(state, names, params.lanes, params.axis);
     let window = resolve_window(&items, params, onset(state)).filter(|_| !items.is_empty())?;
-    let links = Links { thing: None, window: None, zone: None };
-    Some((window, svg_for(state, &layout(&items, window, params.axis, WIDTH), &items, &links)))
+    Some((window, draw_file(state, &items, window, params.axis, FILE_WIDTH)))
 }
 
 /// Resolves the requested window. The default ignores retractions and entries long before the
@@ -231,13 +215,6 @@ fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>)
     Some(Window { start, end: params.to.unwrap_or(default.end).max(start.plus_secs(1)) })
 }
 
-/// The page URL, ready for `from` and `to` to be appended.
-fn window_url_prefix(slug: &Slug, params: TimelineParams) -> String {
-    let all = TimelineParams { from: None, to: None, ..params }.url(slug);
-    format!("{all}{}", if all.contains('?') { "&" } else { "?" })
-}
-
-/// Builds the page without its drawing, for callers that draw the timeline themselves.
 pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> TimelinePage {
     let Some(all) = extent(items, params.axis) else {
         return TimelinePage { turns: milestone_times(state).to_vec(), ..TimelinePage::default() };
@@ -269,7 +246,6 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
         window: Some(window),
         whole: Some(all),
         days: busiest_days(items, params.axis),
-        drawing: String::new(),
         more: inside.len() - rows.len(),
         rows,
         turns: milestone_times(state).to_vec(),

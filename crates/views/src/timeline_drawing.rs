@@ -1,52 +1,24 @@
-//! The incident timeline: collects items from the state, lays them out in lanes and renders SVG.
-//!
-//! The browser, the server and exports share this pure code. Nearby items are clustered, so the
-//! size of a drawing is bounded even with thousands of entries.
+//! Collects the entries, actions and retractions of the timeline, and gives each a lane.
 
 mod category;
 mod cited;
-mod draw;
 mod lane;
-pub mod layout;
 mod repeats;
 pub(crate) mod trigger;
 
+pub use category::Category;
+pub use cited::{is_entry_cited, is_row_cited, list_cited_changes};
+pub use lane::is_from_stream;
+pub(crate) use repeats::find_repeated_actions;
 pub use repeats::repeats_action;
 
-pub use cited::list_cited_changes;
-
-pub use cited::is_entry_cited;
-
-pub use draw::svg_for;
-
-pub use draw::LEGEND;
-
-pub use category::Category;
-pub use cited::is_row_cited;
-pub use draw::{Links, lane_width, svg};
-pub use evidence::display::Tick;
-pub use layout::{Lane, Layout, Mark, layout};
-pub(crate) use repeats::find_repeated_actions;
-
 use evidence::time::{Micros, Window};
-pub use lane::is_from_stream;
 use lane::{LaneInput, lane_of, stream_of};
 use ledger::id::AnyId;
 use ledger::model::actor::Names;
 use ledger::model::event::{Occurred, Precision, TimelineEntryKind};
 use ledger::model::state::{Retraction, Stamp, State};
 use serde::{Deserialize, Serialize};
-
-/// Horizontal strips of a lane, from top to bottom. Marks in different bands never overlap.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Band {
-    Actions,
-    Spans,
-    Points,
-    Retractions,
-}
-
-const BANDS: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -70,15 +42,6 @@ impl Kind {
             Self::Alert => "alert",
             Self::Action => "action",
             Self::Retraction => "retraction",
-        }
-    }
-
-    /// The band used for items without a duration.
-    fn band(self) -> Band {
-        match self {
-            Self::Action => Band::Actions,
-            Self::Moment | Self::Change | Self::Alert => Band::Points,
-            Self::Retraction => Band::Retractions,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The timeline as a list, including automatic entries, and its summary for the overview.
+//! The timeline as a list, including automatic entries, and its key entries.
 
 use crate::chip::chip_of;
 use crate::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
@@ -21,25 +21,17 @@ use ledger::rules::{
 };
 use ledger::text::{Prose, citations, escape_markdown, headline};
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// The number of entries listed at first, and added on each request for more.
 pub const PAGE_SIZE: usize = 40;
 const MAX_STRIP_ENTRIES: usize = 7;
-/// For labels of a few words, as on a chart.
-const BRIEF_LABELS: LabelRoom = LabelRoom { each: 48, total: 170, takes_sentences: false };
-/// A label of the overview's list may take two lines, and the list about ten.
-const SENTENCE_LABELS: LabelRoom = LabelRoom { each: 100, total: 480, takes_sentences: true };
-
-/// In characters. Fewer entries fit if their labels are long.
-#[derive(Clone, Copy)]
-struct LabelRoom {
-    each: usize,
-    total: usize,
-    /// Whether a text that is a sentence, and fits, is shown instead of its title.
-    takes_sentences: bool,
-}
+/// A key entry is named in a few words, as on a chart.
+const MAX_LABEL_CHARS: usize = 48;
+/// Fewer key entries are chosen if their labels are longer than this together.
+const MAX_STRIP_CHARS: usize = 170;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelineView {
@@ -185,7 +177,6 @@ fn add_repeats(
 }
 
 /// Lists the newest `limit` entries of the requested range, or of all time if none is requested.
-/// The caller adds the drawing.
 pub fn timeline_view(
     state: &State,
     names: &Names,
@@ -231,15 +222,6 @@ pub fn timeline_view(
 /// explanation cites and the changes that concern it, entries that are in the post-mortem, have a title or are
 /// actions, other entries that concern the explanation, changes and alerts, and the most recent.
 pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
-    select_key_entries(state, BRIEF_LABELS)
-}
-
-/// Like [`timeline_strip`], with room for whole sentences.
-pub(super) fn list_key_entries(state: &State) -> Vec<StripEntry> {
-    select_key_entries(state, SENTENCE_LABELS)
-}
-
-fn select_key_entries(state: &State, room: LabelRoom) -> Vec<StripEntry> {
     let names = Names::default();
     let (cited, related) = relate_to_explanation(state);
     let triggers = list_triggers(state);
@@ -262,11 +244,8 @@ fn select_key_entries(state: &State, room: LabelRoom) -> Vec<StripEntry> {
         Reverse((priority, score, item.kind != Kind::Moment, item.at))
     });
     let label = |entry: &EntryRow| {
-        let sentence =
-            room.takes_sentences.then(|| ledger::text::one_line(&entry.text.0, room.each));
-        let title = || Some(state.timeline_title(entry.id?)?.into_owned());
-        (sentence.filter(|text| text.ends_with('.')).or_else(title))
-            .unwrap_or_else(|| headline(&entry.text.0, room.each))
+        let title = entry.id.and_then(|id| state.timeline_title(id));
+        title.map_or_else(|| headline(&entry.text.0, MAX_LABEL_CHARS), Cow::into_owned)
     };
     let (mut entries, other): (Vec<_>, Vec<_>) =
         automatic_entries(state, &names).into_iter().partition(|row| !row.milestones.is_empty());
@@ -280,7 +259,7 @@ fn select_key_entries(state: &State, room: LabelRoom) -> Vec<StripEntry> {
         let is_essential = is_milestone || entry.id.is_some_and(|id| cited.contains(&id));
         length += label(&entry).chars().count();
         let count = entries.len() + triggers.len();
-        if count >= MAX_STRIP_ENTRIES || (length > room.total && !is_essential) {
+        if count >= MAX_STRIP_ENTRIES || (length > MAX_STRIP_CHARS && !is_essential) {
             break;
         }
         entries.push(entry);

@@ -46,32 +46,35 @@ fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<ChartCards> 
 /// What the rest of the overview shows, which decides which charts it still needs.
 #[derive(Clone, Copy)]
 pub(crate) struct ChartChoice {
-    /// The result that the alert's card draws.
-    pub(crate) drawn: Signal<Option<EvidenceId>>,
+    /// The result that the time axis draws.
+    pub(crate) drawn: Memo<Option<EvidenceId>>,
     pub(crate) has_pins: Memo<bool>,
-    /// Whether the card with the lanes of leadership is shown.
+    /// Whether the time axis has lanes of leadership.
     pub(crate) has_lanes: Memo<bool>,
     pub(crate) follows_leadership: Memo<bool>,
 }
 
-/// The first chart goes above the hypotheses, and the others beneath them.
 pub(crate) struct Charts {
-    pub(crate) first: AnyView,
-    pub(crate) others: AnyView,
+    /// The menu of the pinned chart that the time axis draws.
+    pub(crate) drawn_menu: AnyView,
+    /// The charts that the axis does not show.
+    pub(crate) cards: AnyView,
 }
 
 impl ChartChoice {
-    /// Pinned and watched charts stay. Of those that Inquest chose, the page takes at most one.
+    /// Pinned and watched charts stay, unless the axis draws them. Of those that Inquest chose, the page
+    /// takes one if the axis has no series.
     fn keeps(self, card: &ChartCard, is_first: bool, watched: Option<EvidenceId>) -> bool {
         let (id, drawn) = (Some(card.links.pin.evidence), self.drawn.get());
-        if id == watched {
-            return true;
+        if self.has_pins.get() || id == watched {
+            return !self.is_drawn(card);
         }
-        if self.has_pins.get() {
-            return id != drawn || !card.actions.is_empty();
-        }
-        let is_leadership = card.links.page.starts_with("leadership");
-        is_first && !self.has_lanes.get() && (drawn.is_none() || is_leadership)
+        is_first && !self.has_lanes.get() && drawn.is_none()
+    }
+
+    /// Another view of the same result, such as an action's effect, is a chart of its own.
+    fn is_drawn(self, card: &ChartCard) -> bool {
+        Some(card.links.pin.evidence) == self.drawn.get() && card.links.pin.view.is_empty()
     }
 }
 
@@ -85,31 +88,31 @@ pub(crate) fn render_charts(page: PageContext, initial: ChartCards, choice: Char
         kept.map(|(_, card)| card).collect()
     });
     let notice = Memo::new(move |_| data.read().notice.clone());
-    let first = move || match shown.read().first() {
-        Some(first) => Some(card(first.clone(), chips)),
-        None if choice.has_lanes.get() || notice.read().is_empty() => None,
-        None => Some(explain_missing_leadership(&notice.get())),
-    };
-    let others = move || {
+    let cards = move || {
         let cards = shown.get();
-        let has_subject = !cards.is_empty()
-            || !notice.read().is_empty()
-            || choice.drawn.get().is_some()
-            || choice.has_lanes.get()
-            || choice.follows_leadership.get();
-        if !has_subject {
-            return offer_leadership(page);
+        if !cards.is_empty() || choice.has_lanes.get() {
+            cards.into_iter().map(|one| card(one, chips)).collect_view().into_any()
+        } else if !notice.read().is_empty() {
+            explain_missing_leadership(&notice.get())
+        } else if choice.drawn.get().is_some() || choice.follows_leadership.get() {
+            ().into_any()
+        } else {
+            offer_leadership(page)
         }
-        cards.into_iter().skip(1).map(|one| card(one, chips)).collect_view().into_any()
     };
+    let drawn = memoize_cards(move || {
+        let is_pinned = |card: &&ChartCard| choice.has_pins.get() && choice.is_drawn(card);
+        data.read().cards.iter().filter(is_pinned).cloned().collect()
+    });
+    let drawn_menu = move || drawn.get().pop().map(|card| chart_menu(&card.title, card.links));
     Charts {
-        first: view! { <div class="chart-cards overview-chart">{first}</div> }.into_any(),
-        others: view! { <div class="chart-cards">{others}</div> }.into_any(),
+        drawn_menu: drawn_menu.into_any(),
+        cards: view! { <div class="chart-cards">{cards}</div> }.into_any(),
     }
 }
 
 fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
-    let ChartCard { title, figure, detail, warning, as_of, html, actions, links } = card;
+    let ChartCard { title, figure, detail, warning, as_of, html, actions, links, .. } = card;
     let cited = chip_list([links.pin.evidence], chips);
     let menu = chart_menu(&title, links);
     view! {

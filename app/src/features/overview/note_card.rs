@@ -1,9 +1,12 @@
-//! The column of the running note, which also has the open questions and the actions.
+//! The column of the running note, with what waits for the viewer, the open questions and the actions.
 
+use super::decisions::render_decisions;
 use super::work::{count_questions, render_work};
 use crate::features::actions::summary::{ActionButtons, ActionSummaries};
 use crate::features::note::feed::Feed;
 use crate::features::note::list::{RunningNote, render_note_menu};
+use crate::layout::frame::Tab;
+use crate::layout::inbox::{Inbox, render_strip};
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
@@ -58,17 +61,16 @@ pub(super) fn render_note_card(
         }
         view! { <Tabs label="Note and actions" param="tab" panels/> }.into_any()
     };
-    let is_blank = move || {
-        feed.read().rows.is_empty()
-            && actions.read().is_empty()
-            && open_count.get() == 0
-            && overview.read().contradictions.is_empty()
-            && query.read().get_str("tab").is_none()
-    };
+    // Rendering the decisions again would show their raw Markdown until the parser has loaded.
+    let can_decide = Memo::new(move |_| page.can_decide());
     view! {
-        <section id="note" class="card note" class:is-blank=is_blank aria-label="Note and actions">
+        <section id="note" class="card note" aria-label="Note and actions">
             <h2 class="sr-only">"Running note"</h2>
-            {render_note_menu(page, feed)}
+            <div class="waiting">
+                {move || render_decisions(page, &actions.read(), can_decide.get())}
+                {use_context::<Inbox>().map(|inbox| render_strip(inbox, Tab::WarRoom))}
+            </div>
+            <div class="note-menu">{render_note_menu(page, feed)}</div>
             <For each=move || [has_activity.get()] key=bool::clone children=render_tabs/>
         </section>
     }

@@ -1,10 +1,13 @@
 //! The card with the current status, the impact and the next step.
 
+use super::axis::find_resolution;
+use super::follow::{check, select};
 use crate::api::incident::AcceptDrafts;
 use crate::api::overview::ORIGIN_PLACEHOLDER;
 use crate::features::note::composer::can_add;
 use crate::layout::status_rights::{can_set_status, name_status_owner};
 use crate::live::{Live, live_view};
+use crate::markup::fragments::Room;
 use crate::ui::dialog::{dialog_button, dialog_icon_button};
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
@@ -46,6 +49,8 @@ pub(crate) struct Summary {
     can_edit: Memo<bool>,
     /// A member who stands in for the coordinator may edit only the status.
     can_edit_status: Memo<bool>,
+    /// The address of the dialog that resolves the incident. Empty until the alert has cleared.
+    resolution: Memo<String>,
 }
 
 /// One of the three texts, with what Inquest has to say about it.
@@ -57,20 +62,22 @@ struct Field {
 }
 
 impl Summary {
-    /// While the alert fills the overview, the incident's description is left out, because the alert's
-    /// own card says more. While the incident `is_ending`, the dialog that resolves it replaces the drafts.
+    /// Until the first hypothesis of an alert, the incident's description is left out, because the axis
+    /// says more. Once the alert has cleared, the dialog that resolves the incident replaces the drafts.
     pub(crate) fn new(
         page: PageContext,
         written: Memo<StatusSummary>,
         drafts: Drafts,
-        is_first_screen: Memo<bool>,
-        is_ending: Memo<bool>,
+        room: RwSignal<Room>,
     ) -> Self {
+        let is_first_screen = check(room, |room| room.is_first_screen);
+        let resolution =
+            select(room, |room| find_resolution(room).map_or("", |offer| &offer.dialog));
         let can_edit = Memo::new(move |_| page.coordinates() && can_add(page));
         let can_edit_status = Memo::new(move |_| can_set_status(page) && can_add(page));
         let offered = live_view(drafts, |incident| Some((incident.views.drafts)(&incident.state)));
         let drafts = Memo::new(move |_| {
-            let offers_drafts = can_edit.get() && !is_ending.get();
+            let offers_drafts = can_edit.get() && resolution.read().is_empty();
             if offers_drafts { offered.get() } else { offered.get().keep_only_warnings() }
         });
         let description = Memo::new(move |_| {
@@ -79,13 +86,7 @@ impl Summary {
             }
             page.header.read().description.clone()
         });
-        Self { page, written, drafts, description, can_edit, can_edit_status }
-    }
-
-    /// Whether the card has no text and no draft.
-    pub(super) fn is_blank(self) -> bool {
-        let fields = [Self::find_status, Self::find_impact, Self::find_next_step];
-        self.description.read().is_empty() && fields.iter().all(|find| find(self).is_none())
+        Self { page, written, drafts, description, can_edit, can_edit_status, resolution }
     }
 
     pub(crate) fn render_card(self, chat_text: String) -> AnyView {
@@ -117,18 +118,20 @@ impl Summary {
         };
         view! {
             <section class="card summary" aria-label="Summary">
-                <header class="card-header">
-                    <h2>"Status"</h2>
-                    <span class="meta grow">{move || self.render_origin()}</span>
-                    {render_chat_copy(chat_text)}
+                <h2 class="sr-only">"Status"</h2>
+                <div class="summary-texts">
+                    <div class="summary-status" class:is-headline=is_headline>
+                        {description}
+                        {move || Some(status.get()?.render("Draft", MAX_DECISION_CHARS, chips))}
+                    </div>
+                    <dl class="properties">{impact} {next_step}</dl>
+                    <p class="meta">{move || self.render_origin()} " " {render_chat_copy(chat_text)}</p>
+                </div>
+                <div class="cluster summary-controls">
                     {move || self.offer_drafts()}
                     {move || self.render_button()}
-                </header>
-                <div class="summary-status" class:is-headline=is_headline>
-                    {description}
-                    {move || Some(status.get()?.render("Draft", MAX_DECISION_CHARS, chips))}
+                    {move || self.offer_resolution()}
                 </div>
-                <dl class="properties">{impact} {next_step}</dl>
             </section>
         }
         .into_any()
@@ -153,7 +156,7 @@ impl Summary {
         let (origin, time) = match &self.written.read().status {
             Some(written) => (format!("Written by {}, ", written.by.name), time_ago(written.at)),
             None if self.description.read().is_empty() => {
-                return "Nobody has written one yet.".into_any();
+                return "Nobody has written a status yet.".into_any();
             }
             None => {
                 let opened = self.page.header.read_untracked().opened.at;
@@ -175,6 +178,14 @@ impl Summary {
         }
         let label = can_add(self.page).then(|| name_status_owner(self.page))?;
         Some(dialog_icon_button(Icon::Lock, &label, "coordinator", &[]))
+    }
+
+    fn offer_resolution(self) -> Option<AnyView> {
+        let dialog = Some(self.resolution.get()).filter(|dialog| !dialog.is_empty())?;
+        let is_allowed = self.page.can_write() && can_set_status(self.page);
+        is_allowed.then(|| {
+            view! { <a class="button primary" href=dialog>"Resolve incident"</a> }.into_any()
+        })
     }
 
     /// One button accepts all drafts that the card shows. The dialog of **Update** accepts only some.
@@ -282,9 +293,7 @@ pub(crate) fn render_chat_copy(initial: String) -> AnyView {
     let button = move || {
         let origin: String = origin.get().filter(|_| !past.is_on() && !text.read().is_empty())?;
         let text = text.read().replace(ORIGIN_PLACEHOLDER, &origin);
-        Some(
-            view! { <button type="button" class="button quiet" data-copy=text>"Copy for chat"</button> },
-        )
+        Some(view! { <button type="button" class="link" data-copy=text>"Copy for chat"</button> })
     };
     button.into_any()
 }

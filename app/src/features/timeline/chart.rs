@@ -1,8 +1,13 @@
-//! The lane chart, with panning and zooming by keyboard, wheel and drag.
+//! The time axis at full size, with panning and zooming by keyboard, wheel and drag.
 
 use super::zoom::{center, pan, time_at, zoom};
+use crate::features::charts::time_axis::{render_record_form, render_redrawn, render_values};
 use crate::glue;
+use crate::markup::fragments::SeriesRows;
+use crate::ui::as_of::with_time;
+use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use evidence::time::{Micros, Window};
 use ledger::model::event::format_time_range;
@@ -10,11 +15,9 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, KeyboardEvent, MouseEvent, WheelEvent};
+use views::time_axis::locate;
 use views::timeline::TimelineParams;
-use views::timeline_drawing::lane_width;
 
-/// The printable width of A4 paper in pixels.
-const PRINT_WIDTH: f64 = 665.0;
 /// A shorter drag is a click.
 const MIN_DRAG_PX: i32 = 8;
 
@@ -25,48 +28,61 @@ struct Viewport {
     element: NodeRef<html::Div>,
     /// The first and latest pointer position of a drag.
     drag: RwSignal<Option<(i32, i32)>>,
+    /// The time on which somebody has clicked.
+    chosen: RwSignal<Option<Micros>>,
 }
 
 #[component]
 pub(super) fn TimelineChart(
+    page: PageContext,
     params: RwSignal<TimelineParams>,
+    /// The range, and the rows that come from the record.
     drawing: Memo<Option<(Window, String)>>,
-    /// Receives the width available for the lanes.
-    width: RwSignal<f64>,
+    series: RwSignal<SeriesRows>,
     /// Additional header controls.
     children: Children,
 ) -> impl IntoView {
     let window = Memo::new(move |_| drawing.read().as_ref().map(|(window, _)| *window));
     let (element, drag) = (NodeRef::<html::Div>::new(), RwSignal::new(None));
-    let viewport = Viewport { params, window, element, drag };
-    follow_width(element, width);
+    let viewport = Viewport { params, window, element, drag, chosen: RwSignal::new(None) };
+    effect(move |_| {
+        if let Some(element) = element.get() {
+            glue::enhance("timeline", &element);
+        }
+    });
     let title = move || {
         window.get().map(|window| format_time_range(&window.start.short(), &window.end.short()))
     };
-    let svg = move || drawing.get().map(|(_, svg)| svg).unwrap_or_default();
+    let recorded = Memo::new(move |_| drawing.get().map(|(_, rows)| rows).unwrap_or_default());
+    let drawn = Memo::new(move |_| series.read().rows.as_str().to_owned());
+    let table = Memo::new(move |_| series.read().table.as_str().to_owned());
     view! {
         <section class="card" aria-label="Timeline chart">
             <header class="card-header">
                 <h2 aria-live="polite">{title}</h2>
                 <div class="cluster push">{viewport.render_buttons()} {children()}</div>
             </header>
-            <div class="card-body">
+            <div class="card-body axis-host">
                 <div
-                    class="timeline zoomable"
+                    class="timeline axis zoomable"
                     node_ref=element
-                    style=move || viewport.selection_style()
+                    style=move || viewport.write_style(series.read().window)
                     tabindex="0"
                     role="group"
-                    aria-label="Lanes. Arrow keys pan, plus and minus zoom, 0 resets."
+                    aria-label="Time axis. Arrow keys pan, plus and minus zoom, 0 resets, and Enter chooses the middle."
                     on:keydown=move |event| viewport.handle_key(&event)
                     on:click=move |event| viewport.open_cluster(&event)
                     on:wheel=move |event| viewport.handle_wheel(&event)
                     on:mousedown=move |event| viewport.start_drag(&event)
                     on:mousemove=move |event| viewport.continue_drag(&event)
                     on:mouseup=move |_| viewport.finish_drag()
-                    on:mouseleave=move |_| viewport.finish_drag()
-                    inner_html=svg
-                ></div>
+                    on:mouseleave=move |_| viewport.drag.set(None)
+                >
+                    {render_redrawn("axis-rows", drawn)} {render_redrawn("axis-rows", recorded)}
+                </div>
+                <div role="status">{move || viewport.render_choice(page)}</div>
+                {render_values(table)}
+                {render_record_form(page)}
             </div>
         </section>
     }
@@ -113,13 +129,16 @@ impl Viewport {
             "ArrowRight" => self.change(|window| pan(window, 0.25)),
             "+" | "=" => self.change(|window| zoom(focus(window), 0.5, 0.5)),
             "-" => self.change(|window| zoom(focus(window), 0.5, 2.0)),
+            "Enter" if find_control(event).is_none() => {
+                self.chosen.set(self.window.get_untracked().map(|window| time_at(window, 0.5)));
+            }
             "0" => self.params.update(|params| (params.from, params.to) = (None, None)),
             _ => return,
         }
         event.prevent_default();
     }
 
-    /// The router ignores links inside SVG, which would reload the page.
+    /// A count zooms in at once, without waiting for a navigation.
     fn open_cluster(self, event: &MouseEvent) {
         let has_modifier = event.ctrl_key() || event.meta_key() || event.shift_key();
         let Some(url) = link_attribute(event, "href").filter(|_| !has_modifier) else { return };
@@ -147,7 +166,8 @@ impl Viewport {
     }
 
     fn start_drag(self, event: &MouseEvent) {
-        if event.button() == 0 && link_attribute(event, "href").is_none() {
+        let is_on_plot = self.fraction_at(event.client_x()).is_some_and(|at| 0.0 < at && at < 1.0);
+        if event.button() == 0 && is_on_plot && find_control(event).is_none() {
             self.drag.set(Some((event.client_x(), event.client_x())));
         }
     }
@@ -160,58 +180,71 @@ impl Viewport {
 
     fn finish_drag(self) {
         let Some((first, last)) = self.drag.try_update(Option::take).flatten() else { return };
-        if (last - first).abs() >= MIN_DRAG_PX
-            && let [Some(from), Some(to)] =
-                [first.min(last), first.max(last)].map(|x| self.fraction_at(x))
-        {
+        let [Some(from), Some(to)] =
+            [first.min(last), first.max(last)].map(|x| self.fraction_at(x))
+        else {
+            return;
+        };
+        if (last - first).abs() < MIN_DRAG_PX {
+            self.chosen.set(self.window.get_untracked().map(|window| time_at(window, from)));
+        } else {
             self.change(|window| {
                 zoom(center(window, time_at(window, from.midpoint(to))), 0.5, to - from)
             });
         }
     }
 
-    fn selection_style(self) -> Option<String> {
-        let (first, last) = self.drag.get()?;
-        let left =
-            f64::from(first.min(last)) - self.element.get()?.get_bounding_client_rect().left();
-        Some(format!("--drag-start: {left}px; --drag-width: {}px", (last - first).abs()))
+    /// Places the drag and the chosen time. Until the server has drawn its rows for the present range,
+    /// it also stretches those that it has `drawn` for another.
+    fn write_style(self, drawn: Option<Window>) -> Option<String> {
+        let window = self.window.get()?;
+        let drawn = drawn.unwrap_or(window);
+        let [from, to] = [drawn.start, drawn.end].map(|at| locate(window, at));
+        let mut style = format!("--drawn-from:{from:.2}%;--drawn-width:{:.2}%;", to - from);
+        let chosen = self.chosen.get().filter(|at| (window.start..=window.end).contains(at));
+        style.extend(chosen.map(|at| format!("--chosen:{:.4};", locate(window, at) / 100.0)));
+        if let Some(((first, last), element)) = self.drag.get().zip(self.element.get()) {
+            let left = f64::from(first.min(last)) - element.get_bounding_client_rect().left();
+            style += &format!("--drag-start:{left}px;--drag-width:{}px", (last - first).abs());
+        }
+        Some(style)
+    }
+
+    /// What can be done with the chosen time. The record has nothing to show of a time before it began.
+    fn render_choice(self, page: PageContext) -> Option<AnyView> {
+        let at = self.chosen.get()?;
+        let time = at.day_time();
+        let add = page.can_write().then(|| {
+            dialog_button("Add an entry at this time", "button", "new-entry", &[("time", &time)])
+        });
+        let is_recorded = page.header.with_untracked(|header| header.opened.at <= at);
+        let past = with_time(&page.path(""), &page.slug(), Some(at)).filter(|_| is_recorded);
+        let past = past
+            .map(|url| view! { <a class="button" href=url>"View the incident as it was then"</a> });
+        let choice = view! {
+            <div class="cluster axis-choice">
+                <b>{time} " UTC"</b> {add} {past}
+                <button class="icon-button" aria-label="Forget this time" on:click=move |_| self.chosen.set(None)>
+                    {icon(Icon::Close)}
+                </button>
+            </div>
+        };
+        Some(choice.into_any())
     }
 
     /// Converts a pointer position to a fraction of the time axis.
     fn fraction_at(self, x: i32) -> Option<f64> {
-        let svg = self.element.get_untracked()?.first_element_child()?;
-        let axis = svg.get_attribute("data-axis")?;
-        let mut edges = axis.split(' ').skip(2).filter_map(|edge| edge.parse::<f64>().ok());
-        let (left, right) = (edges.next()?, edges.next()?);
-        let offset = f64::from(x) - svg.get_bounding_client_rect().left() - left;
-        Some((offset / (right - left)).clamp(0.0, 1.0))
+        let plot = self.element.get_untracked()?.query_selector("[data-axis]").ok()??;
+        let plot = plot.get_bounding_client_rect();
+        Some(((f64::from(x) - plot.left()) / plot.width()).clamp(0.0, 1.0))
     }
 }
 
-fn link_attribute(event: &Event, name: &str) -> Option<String> {
-    event.target()?.dyn_ref::<Element>()?.closest("a").ok()??.get_attribute(name)
+/// The link or button on which the event happened.
+fn find_control(event: &Event) -> Option<Element> {
+    event.target()?.dyn_ref::<Element>()?.closest("a, button").ok()?
 }
 
-/// The chart is redrawn rather than scaled, so that its text stays legible.
-fn follow_width(element: NodeRef<html::Div>, width: RwSignal<f64>) {
-    let measure = move || {
-        let available = element.get_untracked().map_or(0, |element| element.client_width());
-        let lanes = lane_width(f64::from(available));
-        if available > 0 && (lanes - width.get_untracked()).abs() >= 1.0 {
-            width.set(lanes);
-        }
-    };
-    effect(move |_| {
-        let Some(element) = element.get() else { return };
-        glue::enhance("timeline", &element);
-        measure();
-        let listeners = [
-            window_event_listener_untyped("resize", move |_| measure()),
-            window_event_listener_untyped("beforeprint", move |_| {
-                width.set(lane_width(PRINT_WIDTH))
-            }),
-            window_event_listener_untyped("afterprint", move |_| measure()),
-        ];
-        on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));
-    });
+fn link_attribute(event: &Event, name: &str) -> Option<String> {
+    find_control(event)?.get_attribute(name)
 }

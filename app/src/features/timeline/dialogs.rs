@@ -76,10 +76,12 @@ struct Draft {
 }
 
 impl Draft {
-    /// The time is when the dialog opened, because typing the text takes a while.
+    /// Unless the link names a time, it is when the dialog opened, because typing the text takes a while.
     fn new(request: &DialogRequest<'_>) -> Self {
         Self {
-            at: use_wall_clock().get_untracked().day_time(),
+            at: request
+                .param("time")
+                .map_or_else(|| use_wall_clock().get_untracked().day_time(), str::to_owned),
             lacks_detection: !request.state.milestones.contains_key(&Milestone::Detected),
             evidence: request.param("evidence").unwrap_or_default().to_owned(),
             ..Self::default()

@@ -6,10 +6,14 @@ use super::episodes::render_episodes;
 use super::rail::{Feeds, render_milestone_times};
 use super::rows::{PinForms, QuickEntry, render_entries};
 use super::toolbar::{file_menu, range_menu, stream_menu, view_menu};
-use crate::api::timeline::read_timeline_view;
+use crate::api::room::load_series_rows;
+use crate::api::timeline::{TimelineData, read_timeline_view};
+use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, LoadedIncident, live_view};
+use crate::markup::fragments::SeriesRows;
+use crate::markup::html::Html;
 use crate::ui::as_of::{fetched_time, with_time};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
@@ -23,7 +27,8 @@ use leptos_router::hooks::{use_navigate, use_query_map};
 use leptos_router::params::ParamsMap;
 use std::sync::Arc;
 use std::time::Duration;
-use views::timeline::{TimelineParams, WIDTH, draw_incident};
+use views::time_axis::{Links, RecordedRows};
+use views::timeline::{TimelineParams, choose_window};
 use views::timeline_drawing::{Axis, is_from_stream};
 use views::timeline_list::{PAGE_SIZE, TimelineView, listed_items, timeline_view};
 
@@ -33,8 +38,8 @@ const SETTLE_DELAY: Duration = Duration::from_millis(200);
 #[component]
 pub fn TimelinePageView() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    // The server's SVG is already in the HTML, so it is kept out of the serialized resource.
-    let server_drawing = StoredValue::new(String::new());
+    // The server's marks are already in the HTML, so they are kept out of the serialized resource.
+    let server_drawing = StoredValue::new(Html::default());
     let load = move |slug| {
         let request =
             read_timeline_view(slug, query.with_untracked(parse_params), fetched_time(query));
@@ -43,7 +48,7 @@ pub fn TimelinePageView() -> impl IntoView {
             if cfg!(feature = "ssr")
                 && let Ok(response) = &mut response
             {
-                server_drawing.set_value(std::mem::take(&mut response.view.page.drawing));
+                server_drawing.set_value(std::mem::take(&mut response.view.recorded));
             }
             response
         }
@@ -52,10 +57,10 @@ pub fn TimelinePageView() -> impl IntoView {
     in_frame(
         page,
         || Tab::Timeline,
-        move |context, mut initial: TimelineView| {
-            let is_navigation = !initial.page.drawing.is_empty();
+        move |context, mut initial: TimelineData| {
+            let is_navigation = !initial.recorded.is_empty();
             if !is_navigation {
-                initial.page.drawing = server_drawing.get_value();
+                initial.recorded = server_drawing.get_value();
             }
             render(context, Model::new(context, initial), is_navigation)
         },
@@ -73,17 +78,17 @@ struct Model {
     settled: RwSignal<TimelineParams>,
     stream: RwSignal<Option<StreamKey>>,
     limit: RwSignal<usize>,
-    width: RwSignal<f64>,
+    series: RwSignal<SeriesRows>,
     drawing: Memo<Option<(Window, String)>>,
     list: Memo<TimelineView>,
 }
 
 impl Model {
-    fn new(context: PageContext, mut initial: TimelineView) -> Self {
+    fn new(context: PageContext, data: TimelineData) -> Self {
+        let TimelineData { view: initial, series, recorded, seq } = data;
         let live = use_context::<Live>().unwrap_or_default();
         let (params, settled) = sync_with_url(context.slug(), live);
-        let (stream, limit, width) =
-            (RwSignal::new(None), RwSignal::new(PAGE_SIZE), RwSignal::new(WIDTH));
+        let (stream, limit) = (RwSignal::new(None), RwSignal::new(PAGE_SIZE));
         let incident = move || -> Option<Arc<LoadedIncident>> {
             live.with_displayed(|loaded| {
                 loaded.filter(|loaded| loaded.slug == context.slug()).cloned()
@@ -98,18 +103,24 @@ impl Model {
             }
             Some(Arc::new(items))
         });
-        let first_drawing =
-            initial.page.window.zip(Some(std::mem::take(&mut initial.page.drawing)));
+        let first_drawing = series.window.zip(Some(recorded.into_string()));
+        let series = follow_series(context, series, settled, seq);
         let (slug, zone) =
             context.frame.with_value(|frame| (frame.slug.clone(), frame.zone.clone()));
         let drawing = Memo::new(move |previous| match incident().zip(items.get()) {
-            Some((incident, items)) => draw_incident(
-                &incident.state,
-                &items,
-                (&slug, zone.as_ref()),
-                params.get(),
-                width.get(),
-            ),
+            Some((incident, items)) => {
+                let (state, params, series) = (&incident.state, params.get(), series.read());
+                let window = choose_window(state, &items, params, series.usual_window)?;
+                let rows = RecordedRows {
+                    state,
+                    items: &items,
+                    found: if stream.read().is_none() { &series.found } else { &[] },
+                    links: Links { slug: &slug, params },
+                    zone: zone.as_ref(),
+                    present: series.present,
+                };
+                Some((window, rows.draw(window).into_string()))
+            }
             None => previous.unwrap_or(&first_drawing).clone(),
         });
         let list = Memo::new(move |previous| match incident().zip(items.get()) {
@@ -118,8 +129,29 @@ impl Model {
             }
             None => previous.unwrap_or(&initial).clone(),
         });
-        Self { params, settled, stream, limit, width, drawing, list }
+        Self { params, settled, stream, limit, series, drawing, list }
     }
+}
+
+/// Loads the rows of the sources again for each new range, and for each reading while they are live.
+fn follow_series(
+    context: PageContext,
+    initial: SeriesRows,
+    settled: RwSignal<TimelineParams>,
+    seq: u64,
+) -> RwSignal<SeriesRows> {
+    let series = RwSignal::new(initial);
+    let load = move |at| load_series_rows(context.slug(), settled.get_untracked(), at);
+    let is_stale = keep_current(series, seq, load);
+    reload_with_status(context, is_stale);
+    effect(move |previous: Option<()>| {
+        settled.track();
+        if previous.is_some() {
+            is_stale.set(true);
+        }
+    });
+    poll(is_stale, Memo::new(move |_| series.read().present.map(|_| PRESENT_INTERVAL)));
+    series
 }
 
 /// Returns the current parameters and a debounced copy, which is also written to the URL.
@@ -154,7 +186,7 @@ fn sync_with_url(slug: Slug, live: Live) -> (RwSignal<TimelineParams>, RwSignal<
 
 /// After a navigation, the chart is painted before the slower list is built.
 fn render(context: PageContext, model: Model, is_navigation: bool) -> AnyView {
-    let Model { params, settled, stream, width, drawing, list, .. } = model;
+    let Model { params, settled, stream, series, drawing, list, .. } = model;
     let has_brokers = live_view(false, |live| Some(shows_kafka_views(&live.state)));
     let view_options =
         move || view_menu(&context.slug(), settled.get(), stream.get().as_ref(), has_brokers.get());
@@ -179,7 +211,7 @@ fn render(context: PageContext, model: Model, is_navigation: bool) -> AnyView {
                 </div>
             </header>
             <Show when=move || drawing.read().is_some()>
-                <TimelineChart params drawing width>
+                <TimelineChart page=context params drawing series>
                     {move || range_menu(&context.slug(), settled.get(), &list.read().page)}
                 </TimelineChart>
             </Show>

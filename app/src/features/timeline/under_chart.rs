@@ -1,5 +1,6 @@
 //! The timeline of a chart's time range, sharing the chart's cursor.
 
+use crate::features::charts::time_axis::render_redrawn;
 use crate::glue;
 use crate::live::Live;
 use crate::ui::reactive::effect;
@@ -9,8 +10,8 @@ use ledger::id::Slug;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::HtmlDetailsElement;
-use views::timeline::{TimelineParams, draw_incident};
-use views::timeline_drawing::lane_width;
+use views::time_axis::{Links, RecordedRows};
+use views::timeline::TimelineParams;
 use views::timeline_list::listed_items;
 
 /// Drawn only while expanded.
@@ -25,24 +26,28 @@ pub fn WhatHappened(window: Window) -> impl IntoView {
     let (is_open, element) = (RwSignal::new(false), NodeRef::<html::Div>::new());
     let visible_element = move || element.get().filter(|_| is_open.get());
     let drawing = Memo::new(move |_| {
-        let width = lane_width(f64::from(visible_element()?.client_width()));
+        visible_element()?;
         let incident =
             live.with_displayed(|loaded| loaded.filter(|loaded| loaded.slug == slug).cloned())?;
         let mut items = listed_items(&incident.state, &incident.names, params.lanes, params.axis);
         items.retain(|item| item.at <= window.end && item.on(params.axis).1 >= window.start);
-        let drawing = draw_incident(&incident.state, &items, (&slug, zone.as_ref()), params, width);
-        Some(drawing.map_or_else(|| "No entries in this range.".to_owned(), |(_, svg)| svg))
+        if items.is_empty() {
+            return Some("No entries in this range.".to_owned());
+        }
+        let (state, links, zone) = (&incident.state, Links { slug: &slug, params }, zone.as_ref());
+        let rows = RecordedRows { state, items: &items, found: &[], links, zone, present: None };
+        Some((rows.draw_lanes(window) + rows.draw_ticks(window)).into_string())
     });
     effect(move |_| {
         if let Some(element) = visible_element() {
             glue::enhance("timeline", &element);
         }
     });
-    let svg = move || drawing.get().unwrap_or_default();
+    let rows = Memo::new(move |_| drawing.get().unwrap_or_default());
     view! {
-        <details on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())>
+        <details class="axis-host" on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())>
             <summary>"Timeline for this range"</summary>
-            <div class="timeline" node_ref=element inner_html=svg></div>
+            <div class="timeline axis" node_ref=element>{render_redrawn("axis-rows", rows)}</div>
             <a class="link" href=url>"Open in the timeline"</a>
         </details>
     }

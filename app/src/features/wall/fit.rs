@@ -1,67 +1,65 @@
-//! Leaves out whole rows until a column of the wall fits, because nobody scrolls a wall display.
+//! Makes the cards fit the display, because nobody scrolls a wall.
 //!
-//! A row that may go has a `data-priority`. The lowest priority goes first, from the bottom up, and
-//! each section counts the rows that it has lost.
+//! The type shrinks until the status, the axis, a hypothesis and the newest entries of the note have room.
+//! Each list then leaves out the rows for which there is none.
 
-use crate::format::describe_omitted;
-use leptos::web_sys::Element;
+use leptos::prelude::document;
+use leptos::web_sys::{Element, HtmlElement};
 use std::iter::successors;
 use wasm_bindgen::JsCast;
 
-/// In pixels. A chart card is laid out for about this width, so its labels collide in less.
-const CARD_WIDTH: f64 = 480.0;
-const ZOOM_STEP: f64 = 0.92;
-/// Smaller labels could not be read even from nearby.
-const MIN_ZOOM: f64 = 0.5;
+/// What a person who walks in needs to catch up.
+const MIN_NOTE_ENTRIES: usize = 4;
+const SCALE_STEP: f64 = 0.93;
+/// Smaller type could not be read even from nearby.
+const MIN_SCALE: f64 = 0.5;
+
+/// A card that can lose rows, and those rows, as selectors.
+struct List {
+    card: &'static str,
+    rows: &'static str,
+    /// How many must stay.
+    least: usize,
+}
+
+const LISTS: [List; 3] = [
+    List { card: ".overview-hypotheses", rows: "li", least: 1 },
+    List { card: ".overview-leads", rows: ".answer, .svc", least: 3 },
+    List { card: ".note", rows: ".note-entry", least: MIN_NOTE_ENTRIES },
+];
 
 pub(super) fn fit_wall(wall: &Element) {
-    find_all(wall, ".wall-column").iter().for_each(fit_column);
-    find_all(wall, ".wall-plot").iter().for_each(fit_plot);
-}
-
-fn fit_column(column: &Element) {
-    for row in find_all(column, "[data-priority][hidden]") {
-        let _ = row.remove_attribute("hidden");
-    }
-    count_omitted(column);
-    let mut rows = find_all(column, "[data-priority]");
-    rows.reverse();
-    rows.sort_by_key(|row| read_number(row, "data-priority"));
-    for row in rows.iter().take_while(|_| overflows(column)) {
-        let _ = row.set_attribute("hidden", "");
-        count_omitted(column);
-    }
-}
-
-/// Adds the hidden rows of each section to those that the server has left out.
-fn count_omitted(column: &Element) {
-    for counter in find_all(column, "[data-omitted]") {
-        let Ok(Some(section)) = counter.closest("section") else { continue };
-        let hidden = find_all(&section, "[data-priority][hidden]").len();
-        let text = describe_omitted(read_number(&counter, "data-omitted") + hidden);
-        counter.set_text_content(Some(&text));
-    }
-}
-
-/// A chart card is laid out in pixels, so it is enlarged as a whole.
-fn fit_plot(plot: &Element) {
-    let widest = f64::from(plot.client_width()) / CARD_WIDTH;
-    let zooms = successors(Some(widest.max(1.0)), |zoom| Some(zoom * ZOOM_STEP));
-    for zoom in zooms.take_while(|zoom| *zoom >= MIN_ZOOM) {
-        let _ = plot.set_attribute("style", &format!("--zoom:{zoom:.2}"));
-        if !overflows(plot) {
+    let Some(root) = document().document_element() else { return };
+    let style = root.unchecked_ref::<HtmlElement>().style();
+    let scales = successors(Some(1.0), |scale| Some(scale * SCALE_STEP));
+    for scale in scales.take_while(|scale| *scale >= MIN_SCALE) {
+        let _ = style.set_property("--wall-scale", &format!("{scale:.2}"));
+        let overflowing = LISTS.iter().filter(|list| !fit_list(wall, list)).count();
+        if overflowing == 0 && !find_all(wall, ".room-main").iter().any(overflows) {
             return;
         }
     }
 }
 
+/// Hides rows from the end, and counts them on the card. Returns whether the card then fits.
+fn fit_list(wall: &Element, list: &List) -> bool {
+    let Ok(Some(card)) = wall.query_selector(list.card) else { return true };
+    let rows = find_all(&card, list.rows);
+    let _ = card.remove_attribute("data-omitted");
+    for row in &rows {
+        let _ = row.remove_attribute("hidden");
+    }
+    let spare = rows.iter().skip(list.least).rev();
+    for (row, omitted) in spare.zip(1..).take_while(|_| overflows(&card)) {
+        let _ = row.set_attribute("hidden", "");
+        let _ = card.set_attribute("data-omitted", &format!("{omitted} more"));
+    }
+    !overflows(&card)
+}
+
 /// Both heights are rounded, so they may differ by one pixel.
 fn overflows(element: &Element) -> bool {
     element.scroll_height() > element.client_height() + 1
-}
-
-fn read_number(element: &Element, attribute: &str) -> usize {
-    element.get_attribute(attribute).and_then(|text| text.parse().ok()).unwrap_or_default()
 }
 
 fn find_all(scope: &Element, selector: &str) -> Vec<Element> {

@@ -1,23 +1,30 @@
-//! The header of the wall display, how it stays current, and the ways to leave it.
+//! The cards of the wall display, how it stays current, and the ways to leave it.
 
 use super::fit::fit_wall;
-use crate::api::wall::{WallScreen, load_wall_screen};
-use crate::features::charts::refresh::{keep_current, poll};
-use crate::format::{capitalize, severity_class, state_class, state_word};
+use crate::api::overview::{OverviewData, load_overview_screen};
+use crate::features::findings::conflicts::render_conflicts;
+use crate::features::note::feed::Feed;
+use crate::features::note::list::render_latest;
+use crate::features::overview::axis::render_axis;
+use crate::features::overview::follow::follow_room;
+use crate::features::overview::hypotheses::render_hypotheses;
+use crate::features::overview::leads::render_leads;
+use crate::features::overview::summary::Summary;
 use crate::layout::clock::{PageClock, render_clock_label};
 use crate::layout::connection::ConnectionNotice;
 use crate::layout::frame::in_bare_frame;
-use crate::layout::header::{format_duration, label_duration};
+use crate::layout::header::{format_duration, label_duration, severity_badge, status_badge};
 use crate::layout::history::AsOfBanner;
 use crate::layout::navigation::use_navigation;
-use crate::live::{Connection, Live};
+use crate::live::{Connection, Live, live_view};
+use crate::markup::fragments::Room;
 use crate::ui::as_of::fetched_time;
 use crate::ui::dom::set_fullscreen;
 use crate::ui::focus::focus_after_navigation;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::raw_text::PageTitle;
-use crate::ui::reactive::{effect, is_hydrating, resource};
+use crate::ui::reactive::{Show, effect, is_hydrating, resource};
 use crate::ui::status::{Tone, notice};
 use crate::ui::time::{use_clock, use_wall_clock};
 use evidence::time::Micros;
@@ -27,21 +34,25 @@ use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_query_map};
 use std::time::Duration;
+use views::header::Header;
+use views::hypothesis_standing::Standing;
 
 /// Readings change without an event. The server reads a source at most every 15 seconds, however
-/// often walls ask.
-const POLL_INTERVAL: Duration = Duration::from_secs(3);
+/// often walls ask, and draws each reading once.
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// By then the wall has missed two readings.
 const MAX_SILENCE_SECS: i64 = 30;
-/// A longer title needs a second line, and so gets smaller type.
-const MAX_LARGE_TITLE_CHARS: usize = 24;
+/// No wall has room for more entries of the note.
+const MAX_NOTE_ENTRIES: usize = 12;
 
 #[component]
 pub fn WallPage() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let page =
-        resource(move || slug.get(), move |slug| load_wall_screen(slug, fetched_time(query)));
+    let only_shown = true;
+    let load =
+        move |slug| load_overview_screen(slug, MAX_NOTE_ENTRIES, fetched_time(query), only_shown);
+    let page = resource(move || slug.get(), load);
     occupy_screen(format!("/i/{}", slug.get_untracked()));
     in_bare_frame(page, render_wall)
 }
@@ -78,15 +89,18 @@ fn occupy_screen(exit_url: String) {
     });
 }
 
-fn render_wall(page: PageContext, initial: WallScreen) -> AnyView {
+fn render_wall(page: PageContext, data: OverviewData) -> AnyView {
     focus_after_navigation();
+    // The cards offer no controls for an incident that takes no changes.
+    let header = Memo::new(move |_| Header { read_only: true, ..page.header.get() });
+    let page = PageContext { header, ..page };
+    provide_context(page);
     let live = use_context::<Live>().unwrap_or_default();
-    let screen = follow_screen(page, live, initial);
-    let html = Memo::new(move |_| screen.read().html.as_str().to_owned());
+    let room = follow_room(page, data.room.clone(), data.dashboard.charts.seq, Some(POLL_INTERVAL));
     let clock = use_wall_clock();
     let received = RwSignal::new(clock.get_untracked());
     effect(move |_| {
-        screen.track();
+        room.track();
         received.set(clock.get_untracked());
     });
     let late_since = Memo::new(move |_| {
@@ -105,7 +119,8 @@ fn render_wall(page: PageContext, initial: WallScreen) -> AnyView {
         }
     };
     effect(move |_| {
-        screen.track();
+        room.track();
+        header.track();
         // These signals show banners, which take height from the columns.
         late_since.with(|_| ());
         live.connection.track();
@@ -125,28 +140,44 @@ fn render_wall(page: PageContext, initial: WallScreen) -> AnyView {
                 <ConnectionNotice/>
                 <div class="wall-late" role="status">{move || late_since.get().map(render_late)}</div>
             </div>
-            <div class="wall-main" inner_html=html></div>
+            {render_cards(page, data, room)}
         </main>
     }
     .into_any()
 }
 
-/// Loads the screen again after every event, and at intervals.
-fn follow_screen(page: PageContext, live: Live, initial: WallScreen) -> RwSignal<WallScreen> {
-    let seq = initial.seq;
-    let screen = RwSignal::new(initial);
-    let is_stale = keep_current(screen, seq, move |at| {
-        let loading = load_wall_screen(page.slug(), at);
-        async move { Ok(loading.await?.view) }
+fn render_cards(page: PageContext, data: OverviewData, room: RwSignal<Room>) -> AnyView {
+    let viewer = page.me();
+    let overview = live_view(data.dashboard.overview, move |incident| {
+        Some((incident.views.overview)(&incident.state, &incident.names, &viewer, MAX_NOTE_ENTRIES))
     });
-    effect(move |_| {
-        let shown = live.with_displayed(|incident| Some(incident?.state.seq));
-        if shown.is_some_and(|seq| seq != screen.read_untracked().seq) {
-            is_stale.set(true);
-        }
+    let details = live_view(data.hypothesis_details, |incident| {
+        Some((incident.views.hypothesis_details)(&incident.state))
     });
-    poll(is_stale, Memo::new(|_| Some(POLL_INTERVAL)));
-    screen
+    let summary = Memo::new(move |_| overview.read().summary.clone());
+    let feed = Memo::new(move |_| Feed::new(overview.read().note.clone(), Default::default()));
+    // The leads stand in for the hypotheses until the team believes one.
+    let has_belief = Memo::new(move |_| {
+        details.read().iter().any(|(_, details)| details.standing != Standing::RuledOut)
+    });
+    view! {
+        <div class="room">
+            <div class="room-main">
+                {Summary::new(page, summary, data.drafts, room).render_card(String::new())}
+                {render_axis(page, room, ().into_any(), Memo::new(|_| String::new()))}
+                {render_conflicts()}
+                <div class="beliefs">
+                    {render_hypotheses(page, overview, details, usize::MAX)}
+                    <Show when=move || !has_belief.get()>{render_leads(page, room)}</Show>
+                </div>
+            </div>
+            <section class="card note" aria-label="Running note">
+                <header class="card-header"><h2>"Running note"</h2></header>
+                {render_latest(page, feed)}
+            </section>
+        </div>
+    }
+    .into_any()
 }
 
 fn render_late(since: Micros) -> AnyView {
@@ -156,34 +187,22 @@ fn render_late(since: Micros) -> AnyView {
 fn render_header(page: PageContext, is_live: Memo<bool>) -> AnyView {
     let header = page.header;
     let clock = use_clock();
-    let severity = move || {
-        let severity = header.read().severity;
-        view! { <span class=severity_class(severity)>{format!("SEV {severity}")}</span> }
-    };
-    let state = move || {
-        let (class, word) = header.with(|header| match header.closed {
-            Some(_) => ("badge neutral", "closed"),
-            None => (state_class(header.state), state_word(header.state)),
-        });
-        view! { <span class=class>{capitalize(word)}</span> }
-    };
     let navigation = use_navigation();
-    let has_long_title = move || header.read().title.chars().count() > MAX_LARGE_TITLE_CHARS;
     let document_title = move || format!("Wall display · {} · Inquest", header.read().title);
     view! {
         <PageTitle text=document_title/>
-        <header class="wall-header">
-            {severity}
-            <h1 class:wall-long=has_long_title>{move || header.read().title.clone()}</h1>
-            {state}
-            <p>
-                <span>{move || label_duration(&header.read(), &navigation.read())}</span>
-                <b>{move || format_duration(&header.read(), &navigation.read(), clock.get())}</b>
-            </p>
-            <p>
-                {move || is_live.get().then(|| render_clock_label(page))}
-                <b><PageClock/></b>
-            </p>
+        <header class="topbar">
+            {move || severity_badge(page)}
+            <h1 class="topbar-title">{move || header.read().title.clone()}</h1>
+            <div class="topbar-facts">
+                {move || status_badge(page)}
+                <span>
+                    <span class="meta">{move || label_duration(&header.read(), &navigation.read())}</span>
+                    {move || format_duration(&header.read(), &navigation.read(), clock.get())}
+                </span>
+            </div>
+            {move || is_live.get().then(|| render_clock_label(page))}
+            <PageClock/>
             <a class="icon-button" href=page.path("") aria-label="Exit wall display">
                 {icon(Icon::Close)}
             </a>

@@ -1,4 +1,4 @@
-//! One message of the inbox, under the header of every page.
+//! One message of the inbox, at the top of the overview's note and under the header of other pages.
 
 use super::{Inbox, render_message};
 use crate::features::post_mortem::brief::WELCOME;

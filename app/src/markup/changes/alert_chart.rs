@@ -3,6 +3,7 @@
 use super::axis::Axis;
 use super::shapes::{Plot, wrap_chart};
 use crate::markup::html::{Html, tag};
+use evidence::display::geometry::ValueRange;
 use evidence::display::{format_tick, format_value};
 use evidence::time::Micros;
 use service_types::alerts::AlertChart;
@@ -57,8 +58,8 @@ fn fit_plot(axis: Axis, chart: &AlertChart, height: f64) -> Plot {
     let mut plot = Plot::new(axis, TOP, height - BOTTOM);
     plot.include_points(&chart.points);
     plot.include(chart.threshold.unwrap_or(0.0));
-    plot.high = round_up(plot.high);
-    plot.low = -round_up(-plot.low);
+    ValueRange { low: plot.low, high: plot.high } =
+        ValueRange { low: plot.low, high: plot.high }.round_outwards();
     if plot.high <= plot.low {
         plot.high = 1.0;
     }
@@ -107,17 +108,6 @@ pub(crate) fn draw_lead_chart(
     shapes += plot.draw_line(&shift.points, "series-1");
     shapes += draw_times(plot, None, events);
     wrap_chart(height, &format!("{} over time", shift.title), shapes)
-}
-
-/// The least number from `value` on whose half is round too. 8.9 gives 10, and 1.6 gives 2.
-fn round_up(value: f64) -> f64 {
-    if value <= 0.0 {
-        return 0.0;
-    }
-    let magnitude = 10_f64.powf(value.log10().floor());
-    let mut candidates =
-        [1.0, 2.0, 3.0, 4.0, 6.0, 8.0].map(|factor| factor * magnitude).into_iter();
-    candidates.find(|candidate| *candidate >= value).unwrap_or(10.0 * magnitude)
 }
 
 fn draw_labelled_level(plot: Plot, value: f64, class: &str, text: &str) -> Html {

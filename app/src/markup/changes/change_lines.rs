@@ -171,27 +171,3 @@ pub(super) fn draw_title(event: &Event) -> Html {
     }
     html
 }
-
-/// For the overview, where each line is a link to `page` if one is given.
-#[cfg(feature = "ssr")]
-pub(crate) fn draw_change_lines(axis: Axis, events: &[Event], page: Option<&str>) -> Html {
-    let ChangeLines { shown, folded, fold_label } = ChangeLines::choose(axis, events);
-    let mut items = Html::default();
-    for event in &shown {
-        let Placement { class, style } = place_change(axis, event);
-        let face = tag(if page.is_some() { "a" } else { "span" }).class("change-face");
-        let change = face.set_optional("href", page).wrap(draw_change(axis, event));
-        items += tag("li").class(class).set("style", style).wrap(change);
-    }
-    if !folded.is_empty() {
-        let face = match page {
-            Some(page) => tag("a").class("link").set("href", format!("{page}?all_changes=true")),
-            None => tag("span").class("meta"),
-        };
-        items += tag("li").class("older").wrap(face.wrap(fold_label));
-    }
-    if items.is_empty() {
-        return items;
-    }
-    tag("ol").class("change-lines").set("aria-label", "Changes").wrap(items)
-}

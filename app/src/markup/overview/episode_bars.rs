@@ -14,8 +14,8 @@ pub(super) fn draw_bars(
     axis: Window,
     name_kind: &dyn Fn(&Episode) -> &'static str,
 ) -> Html {
-    let shown: Vec<_> =
-        episodes.iter().copied().filter(|one| one.lasts_until(axis.start)).collect();
+    let is_on_axis = |one: &Episode| one.lasts_until(axis.start) && one.began <= axis.end;
+    let shown: Vec<_> = episodes.iter().copied().filter(is_on_axis).collect();
     let place = |at: Micros| {
         let share = (at.0 - axis.start.0) as f64 / (axis.end.0 - axis.start.0) as f64;
         100.0 * share.clamp(0.0, 1.0)

@@ -6,7 +6,6 @@ use super::lanes::{ShownLanes, draw_track};
 use super::present::draw_fold;
 use crate::markup::changes::alert_chart::draw_drift_chart;
 use crate::markup::changes::axis::Axis;
-use crate::markup::fragments::AlertScreen;
 use crate::markup::html::{Html, html};
 use evidence::time::Window;
 use ledger::id::{EvidenceId, Slug};
@@ -18,55 +17,45 @@ use service_types::changes::Windows;
 /// In pixels. A higher chart would push the leads off the first screen.
 const CHART_HEIGHT: f64 = 96.0;
 
-/// The screen of an incident without an alert. `None` unless it has a level or several episodes.
-pub(crate) fn draw_without_alert(slug: &Slug, state: &State) -> Option<AlertScreen> {
-    let lanes = ShownLanes::new(state, None);
-    draw_history(slug, state, &lanes, None).or_else(|| {
-        state.find_level()?;
-        Some(AlertScreen { other_alerts: lanes.draw(state), ..AlertScreen::default() })
-    })
+#[derive(Default)]
+pub(super) struct History {
+    pub heading: Html,
+    pub plot: Html,
 }
 
-/// A screen that has only the history. `None` for a first episode without a drift.
+/// `None` for a first episode without a drift. There is no strip if the time `axis` shows all of it.
 pub(super) fn draw_history(
     slug: &Slug,
     state: &State,
     lanes: &ShownLanes,
     drift_chart: Option<&AlertChart>,
-) -> Option<AlertScreen> {
+    axis: Option<Window>,
+) -> Option<History> {
     let background = state.find_background(&lanes.lanes).filter(Background::is_notable)?;
-    let has_one_rule = lanes.lanes.rules.len() == 1;
-    let drift = background.drift.zip(drift_chart);
-    let strip_window = choose_strip_window(&background, lanes);
-    let chart = drift.and_then(|(drift, chart)| draw_drift(state, drift, chart, strip_window));
-    let mut plot = chart.unwrap_or_default();
-    let other_lanes = lanes.draw(state);
-    // Several lanes share an axis, which already shows the episodes of the incident itself.
-    let is_in_lanes =
-        !has_one_rule && !other_lanes.is_empty() && background.lane.earlier.is_empty();
-    let strip =
-        strip_window.filter(|_| !is_in_lanes).map(|window| draw_strip(&background.lane, window));
-    plot += match strip {
-        Some(strip) if has_one_rule => strip + lanes.draw_doubts(state),
-        strip => strip.unwrap_or_default() + other_lanes,
+    let lane = &background.lane;
+    let is_on_axis = |axis: Window| {
+        lane.earlier.is_empty() && lane.episodes.iter().all(|episode| axis.start <= episode.began)
     };
-    let is_named_above = has_one_rule && state.alert().is_some() && background.lane.is_opening;
-    let history = draw_heading(slug, &background, is_named_above);
-    Some(AlertScreen { history, history_plot: plot, ..AlertScreen::default() })
+    let strip = choose_strip_window(&background, lanes).filter(|_| !axis.is_some_and(is_on_axis));
+    let drift = background.drift.zip(drift_chart);
+    let chart = drift.and_then(|(drift, chart)| draw_drift(state, drift, chart, strip));
+    let plot = chart.into_iter().chain(strip.map(|window| draw_strip(lane, window))).collect();
+    let is_named = lanes.lanes.rules.len() == 1 && state.alert().is_some() && lane.is_opening;
+    Some(History { heading: draw_heading(slug, &background, is_named), plot })
 }
 
-fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> Html {
+fn draw_heading(slug: &Slug, background: &Background, is_named_on_axis: bool) -> Html {
     let Background { drift, evidence, lane, .. } = background;
     // A strip on one line has no room for the name, so it is also the heading's title.
     let name = &lane.name;
     let draw_fact = |text: String, evidence: Option<EvidenceId>| match evidence {
-        Some(id) => html! { h2 { a href={ "/i/" (slug) "/" (id) } title=(name) { (text) } } " " },
-        None => html! { h2 title=(name) { (text) } " " },
+        Some(id) => html! { h3 { a href={ "/i/" (slug) "/" (id) } title=(name) { (text) } } " " },
+        None => html! { h3 title=(name) { (text) } " " },
     };
     html! {
         @if let Some(text) = background.describe_episodes() { (draw_fact(text, *evidence)) }
         @if let Some(drift) = drift { (draw_fact(drift.describe(), Some(drift.chart))) }
-        @if !is_named_above { span class="meta" { (name) } }
+        @if !is_named_on_axis { span class="meta" { (name) } }
         (draw_fold("meta", "History is incomplete", &background.caveats))
     }
 }

@@ -1,6 +1,4 @@
-//! Draws each alert rule of the incident as a lane: its name, its episodes and its status.
-//!
-//! Like the rest of the present, this is markup without links.
+//! Draws each alert rule of the incident as a lane of the time axis: its name, its episodes and its status.
 
 use super::episode_bars::draw_bars;
 use super::present::draw_label;
@@ -10,14 +8,13 @@ use crate::ui::status::Tone;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
-use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::episodes::{Doubt, Episode, Lane, Lanes, RuleStatus, Unconfirmed};
 use service_types::alerts::Present;
 use std::cmp::Reverse;
 
 /// More would push the leads off the first screen.
-pub(crate) const MAX_LANES: usize = 6;
-/// The axis is labelled in minutes, and its three labels must differ.
+const MAX_LANES: usize = 6;
+/// A strip is labelled in minutes, and its labels must differ.
 const MIN_AXIS_SECS: i64 = 120;
 
 /// The lanes that a screen shows. Its badges and offers must agree with them.
@@ -32,15 +29,9 @@ pub(crate) struct ShownLanes {
     pub obstacle: Option<String>,
 }
 
-pub(crate) struct LaneStatus {
-    pub tone: Tone,
-    pub symbol: Icon,
-    pub text: String,
-}
-
 /// The lanes are drawn in this order. People see only the five words of [`Group::label`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Group {
+enum Group {
     Firing,
     Unknown,
     Unconfirmed,
@@ -114,21 +105,17 @@ impl ShownLanes {
     }
 
     /// Empty for a closed incident, whose rules are no longer followed.
-    pub fn draw(&self, state: &State) -> Html {
-        if is_closed(state) {
+    pub fn draw(&self, state: &State, axis: Window) -> Html {
+        let mut lanes = self.list_in_order(state);
+        if lanes.is_empty() || self.repeats_badge() {
             return Html::default();
         }
-        let warning = self.draw_unknown_alerts();
-        let Some(axis) = self.find_axis().filter(|_| !self.repeats_badge()) else { return warning };
-        let mut lanes = self.list_in_order(state);
         let folded = lanes.split_off(lanes.len().min(MAX_LANES));
         html! {
-            (warning)
-            div class="rule-lanes" {
-                ul aria-label="Alert rules" { @for lane in lanes { (self.draw_lane(lane, axis)) } }
-                p class="rule-axis" {
-                    span { (count_folded(&folded)) }
-                    span class="rule-times" { (self.draw_times(axis)) }
+            section class="rule-lanes" aria-label="Alert rules" {
+                ul { @for lane in lanes { (self.draw_lane(lane, axis)) } }
+                @if !folded.is_empty() {
+                    p class="meta" { (folded.len()) " more: " (count_groups(&folded)) }
                 }
             }
         }
@@ -141,29 +128,7 @@ impl ShownLanes {
         lanes
     }
 
-    /// What only the lanes would say, for a screen on which a strip replaces them.
-    pub fn draw_doubts(&self, state: &State) -> Html {
-        if is_closed(state) {
-            return Html::default();
-        }
-        let mut html = self.draw_unknown_alerts();
-        for lane in &self.lanes.rules {
-            if !self.is_stated_above(lane) {
-                html += html! { p { (self.draw_status(lane)) } };
-            }
-        }
-        html
-    }
-
-    fn draw_unknown_alerts(&self) -> Html {
-        if !self.lanes.has_unknown_alerts {
-            return Html::default();
-        }
-        let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
-        html! { p class="unknown-alerts" { (label) " " (UNKNOWN_ALERTS_WARNING) } }
-    }
-
-    /// Whether the alert's card gives the state of a rule, if that is its only one.
+    /// Whether the words beside the metric give the state of a rule, if that is its only one.
     fn is_stated_above(&self, lane: &Lane) -> bool {
         match Group::of(lane) {
             Group::Firing => lane.status == RuleStatus::Firing,
@@ -173,7 +138,7 @@ impl ShownLanes {
         }
     }
 
-    /// Whether the card of the opening alert already says all that the lanes would.
+    /// Whether the words beside the metric already say all that the lanes would.
     fn repeats_badge(&self) -> bool {
         let [lane] = self.lanes.rules.as_slice() else { return false };
         lane.is_opening
@@ -184,7 +149,7 @@ impl ShownLanes {
 
     /// The episodes that an axis must cover. An episode from before the incident is not among them,
     /// whether or not a person has set it aside.
-    pub fn list_incident_episodes(&self) -> impl Iterator<Item = &Episode> {
+    fn list_incident_episodes(&self) -> impl Iterator<Item = &Episode> {
         self.lanes.rules.iter().flat_map(move |lane| {
             // Only the opening rule has episodes from before the incident.
             let start = self.alert_started.filter(|_| lane.is_opening);
@@ -202,16 +167,6 @@ impl ShownLanes {
         Some(Window { start: start.min(end.plus_secs(-MIN_AXIS_SECS)), end })
     }
 
-    fn draw_times(&self, axis: Window) -> Html {
-        let is_today = axis.start.day() == self.now.day();
-        let draw = |at: Micros| {
-            let dated = at.short();
-            let minute = dated.rsplit(' ').next().filter(|_| is_today);
-            html! { span { (minute.unwrap_or(&dated)) } }
-        };
-        Html::join([axis.start, axis.start.plus_secs(axis.secs() / 2), axis.end].map(draw), " ")
-    }
-
     fn draw_lane(&self, lane: &Lane, axis: Window) -> Html {
         let name = &lane.name;
         let subject = if lane.subject.is_empty() && lane.alert_count > 1 {
@@ -220,19 +175,15 @@ impl ShownLanes {
             lane.subject.clone()
         };
         html! {
-            li data-group=(Group::of(lane).label()) {
-                span class="rule-name" title={ (name) " " (subject) } { b { (name) } " " (subject) }
-                " " (draw_track(lane, &[], axis)) " " (self.draw_status(lane))
+            li class="axis-row" data-group=(Group::of(lane).label()) {
+                p class="axis-name rule-name" { b { (name) } " " (subject) } " "
+                div class="axis-plot" { div class="axis-drawn" { (draw_track(lane, &[], axis)) } } " "
+                p class="axis-now" { (self.draw_status(lane)) }
             }
         }
     }
 
     fn draw_status(&self, lane: &Lane) -> Html {
-        let LaneStatus { tone, symbol, text } = self.describe_status(lane);
-        draw_label("status", tone, symbol, &text)
-    }
-
-    pub fn describe_status(&self, lane: &Lane) -> LaneStatus {
         let group = Group::of(lane);
         let (tone, symbol) = match group {
             Group::Firing => (Tone::Danger, Icon::Bell),
@@ -288,7 +239,7 @@ impl ShownLanes {
                 Some(_) => {}
             }
         }
-        LaneStatus { tone, symbol, text }
+        draw_label("status", tone, symbol, &text)
     }
 }
 
@@ -297,7 +248,7 @@ fn is_closed(state: &State) -> bool {
 }
 
 /// The bars of the `earlier` episodes and of the lane's own, as far as they lie on the axis.
-pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Html {
+pub(super) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Html {
     let open_kind = match Group::of(lane) {
         Group::Firing => "firing",
         Group::Unconfirmed | Group::Unknown => "unknown",
@@ -315,7 +266,7 @@ fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
 }
 
 /// When the alert ended, if its last episode is over.
-pub(crate) fn find_clearing(lane: &Lane) -> Option<Micros> {
+fn find_clearing(lane: &Lane) -> Option<Micros> {
     lane.episodes.last()?.cleared.and(lane.find_alert_end())
 }
 
@@ -331,16 +282,8 @@ fn describe_episodes(lane: &Lane, earlier: &[Episode]) -> String {
     text
 }
 
-/// Such as `3 more: 2 cleared, 1 set aside`.
-fn count_folded(folded: &[&Lane]) -> String {
-    if folded.is_empty() {
-        return String::new();
-    }
-    format!("{} more: {}", folded.len(), count_groups(folded))
-}
-
 /// Such as `1 firing, 5 cleared`. The lanes are sorted by group.
-pub(crate) fn count_groups(lanes: &[&Lane]) -> String {
+fn count_groups(lanes: &[&Lane]) -> String {
     let groups = lanes.chunk_by(|one, next| Group::of(one).label() == Group::of(next).label());
     let counts = groups.filter_map(|lanes| {
         Some(format!("{} {}", lanes.len(), Group::of(lanes.first()?).label().to_lowercase()))

@@ -14,10 +14,6 @@ use service_types::changes::{
     Answer, Group, OrderOfEvents, ScanKind, ServiceState, ServicesView, Target,
 };
 
-/// In percent of the alert's chart. Narrower charts would be too small to read.
-const MIN_SCANNED_WIDTH: f64 = 50.0;
-/// In percent of the alert's chart: about two pixels.
-const MAX_MISALIGNMENT: f64 = 0.5;
 /// For a change within this time before the scanned window, its time says enough.
 const RECENT_SECS: i64 = 3_600;
 
@@ -105,21 +101,6 @@ pub(super) fn draw_skipped(skipped: &[String]) -> Html {
     html! { @if !skipped.is_empty() { p class="scene meta" { (skipped.join(" ")) } } }
 }
 
-/// The style that narrows the answers' charts to the part of the alert's chart which the scan covers,
-/// so that a time has the same position in all of them. `None` if no width achieves that.
-///
-/// The alert's chart grows with every reading. Drawing the answers on its axis would replace them
-/// each time, and take the focus from their links.
-pub(super) fn align_charts(alert: Axis, scanned: Axis) -> Option<String> {
-    let windows = scanned.windows;
-    let width = alert.locate(windows.incident.end);
-    let is_aligned = [windows.baseline.start, windows.baseline.end, windows.incident.start]
-        .into_iter()
-        .all(|at| (alert.locate(at) - scanned.locate(at) * width / 100.0).abs() < MAX_MISALIGNMENT);
-    let fits = (MIN_SCANNED_WIDTH..100.0 + MAX_MISALIGNMENT).contains(&width);
-    (is_aligned && fits).then(|| format!("--scanned:{width:.2}%"))
-}
-
 /// Counts what the scans found besides the answers, such as `2 more leads and 1 more change`.
 pub(super) fn count_others(view: &ServicesView) -> String {
     let order = &view.order;
@@ -140,7 +121,7 @@ pub(super) fn count_others(view: &ServicesView) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Answer, Axis, FirstLeads, Html, ShownOrder, Slug, align_charts};
+    use super::{Answer, Axis, FirstLeads, Html, ShownOrder, Slug};
     use evidence::time::{Micros, Window};
     use service_types::changes::Windows;
 
@@ -170,13 +151,5 @@ mod tests {
         for expected in ["2 more changes", "No logs were read."] {
             assert!(html.contains(expected), "{html}");
         }
-    }
-
-    #[test]
-    fn the_charts_end_where_the_scan_ends_on_the_axis_of_the_alert() {
-        let scanned = axis(0, 900);
-        assert_eq!(align_charts(axis(0, 1_200), scanned).unwrap(), "--scanned:75.00%");
-        assert_eq!(align_charts(axis(300, 1_200), scanned), None);
-        assert_eq!(align_charts(axis(0, 3_600), scanned), None);
     }
 }

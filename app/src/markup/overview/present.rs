@@ -1,57 +1,93 @@
-//! Draws the live state of an incident: its alert, the metric's current value and the latest
-//! verdict.
-//!
-//! The markup has no links, because it is replaced with every reading, which would take the focus
-//! from them.
+//! Draws what followed the last action, and the labels that the parts of the present share.
 
 use super::lanes::ShownLanes;
-use super::two_facts::draw_facts;
+use crate::format::capitalize;
 use crate::markup::html::{Html, html};
+use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use evidence::display::{format_duration, format_value};
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
+use ledger::id::ActionId;
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::{
     ActionStatus, PlainVerdict, find_current_assessment, judge_action,
 };
 use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::verdict_sentence::VerdictSentence;
-use ledger::text::one_line;
+use ledger::text::{drop_citations, one_line};
 use service_types::alerts::Present;
+use views::item_title::name_items;
 
-const MAX_TEXT_CHARS: usize = 120;
-
-/// What followed an action.
-pub(crate) struct ShownVerdict {
-    pub label: Html,
-    /// May be empty.
-    pub sentence: String,
-    /// How it was measured, and what speaks against it.
-    pub notes: Vec<String>,
-}
-
-/// The state of the alert that the incident began with, and what the reading shows.
-pub(super) fn draw_now(
-    state: &State,
-    present: Option<&Present>,
-    lanes: &ShownLanes,
-    quantity: Option<&str>,
-) -> Html {
-    let action = present.and_then(|present| draw_last_action(state, present, lanes));
-    draw_facts(state, present, lanes, quantity) + action.unwrap_or_default()
-}
+/// Two lines beneath the axis.
+const MAX_TEXT_CHARS: usize = 240;
 
 /// The most recently completed action.
-pub(crate) fn find_last_action(state: &State) -> Option<&Action> {
-    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+pub(super) struct LastAction<'a> {
+    action: &'a Action,
+    done: Micros,
+    /// The time that the page shows.
+    now: Micros,
+    verdict: ShownVerdict,
+    /// Whether a reading gave the verdict, or has checked it.
+    is_live: bool,
+}
+
+/// What followed an action.
+struct ShownVerdict {
+    tone: Tone,
+    symbol: Icon,
+    name: String,
+    /// May be empty.
+    sentence: String,
+    /// How it was measured, and what speaks against it.
+    notes: Vec<String>,
+}
+
+pub(super) fn find_last_action<'a>(
+    state: &'a State,
+    present: Option<&Present>,
+    lanes: &ShownLanes,
+) -> Option<LastAction<'a>> {
+    let active = state.actions.values().filter(|action| !state.is_retracted(action.id));
     let done = active.filter_map(|action| Some((action, action.done.as_ref()?.at)));
-    let (action, _) = done.max_by_key(|(_, at)| *at)?;
-    Some(action)
+    let (action, done) = done.max_by_key(|(_, at)| *at)?;
+    let live = present.and_then(|present| find_verdict(state, action, present, lanes));
+    Some(LastAction {
+        action,
+        done,
+        now: present.map_or(state.at, |present| present.read_at),
+        is_live: live.is_some(),
+        verdict: live.unwrap_or_else(|| recall_verdict(state, action)),
+    })
+}
+
+impl LastAction<'_> {
+    pub fn name_live_verdict(&self) -> Option<(ActionId, String)> {
+        self.is_live.then(|| (self.action.id, self.verdict.name.clone()))
+    }
+
+    pub fn draw(&self, state: &State) -> Html {
+        let Self { action, verdict: ShownVerdict { tone, symbol, name, sentence, notes }, .. } =
+            self;
+        let title = one_line(state.title(action.id).unwrap_or(&action.text), MAX_TEXT_CHARS);
+        let warning = RetractionImpact::of(state).for_item(action.id.into());
+        html! {
+            section class="now-action" aria-label="Last action" {
+                p {
+                    "Last action, at " (Present::format_time(self.done, self.now)) ": "
+                    b { (drop_citations(&title)) } " " (draw_label("status", *tone, *symbol, name)) " "
+                    (sentence) " " span class="meta" { (capitalize(&notes.join("; "))) }
+                }
+                @if let Some(warning) = warning { (draw_warning(&name_items(state, &warning.describe()))) }
+            }
+        }
+    }
 }
 
 /// A live verdict is preferred to the stored one.
-pub(crate) fn find_verdict(
+fn find_verdict(
     state: &State,
     action: &Action,
     present: &Present,
@@ -63,30 +99,29 @@ pub(crate) fn find_verdict(
     let live = present.assessment.as_ref().filter(is_own).cloned();
     let assessment = live.or_else(|| find_current_assessment(state, action))?;
     Some(match doubt_recovery(&assessment, present, lanes) {
-        Some(doubt) => {
-            let label =
-                draw_label("status", Tone::Warning, Icon::Warn, PlainVerdict::Helped.label());
-            ShownVerdict { label, sentence: doubt + ".", notes: Vec::new() }
-        }
+        Some(doubt) => ShownVerdict {
+            tone: Tone::Warning,
+            symbol: Icon::Warn,
+            name: PlainVerdict::Helped.label().to_owned(),
+            sentence: doubt + ".",
+            notes: Vec::new(),
+        },
         None => describe_assessment(state, action, &assessment, present, lanes),
     })
 }
 
-fn draw_last_action(state: &State, present: &Present, lanes: &ShownLanes) -> Option<Html> {
-    let action = find_last_action(state)?;
-    let done = action.done.as_ref()?.at;
-    let verdict = match find_verdict(state, action, present, lanes) {
-        Some(ShownVerdict { label, sentence, notes }) => html! {
-            p { (label) " " (sentence) }
-            @if !notes.is_empty() { p class="meta" { (crate::format::capitalize(&notes.join("; "))) } }
-        },
-        None => Html::default(),
+/// The verdict as the list of actions gives it.
+fn recall_verdict(state: &State, action: &Action) -> ShownVerdict {
+    let verdict = judge_action(state, action);
+    let (tone, symbol) = appearance::of_action(verdict.choose_shown_status());
+    let sentence = match verdict.explain() {
+        Some(sentence) => sentence.to_text(),
+        None => verdict
+            .describe_change()
+            .map(|change| format!("{}.", capitalize(&change.replace('`', ""))))
+            .unwrap_or_default(),
     };
-    let time = Present::format_time(done, present.read_at);
-    let title = one_line(state.title(action.id).unwrap_or(&action.text), MAX_TEXT_CHARS);
-    Some(html! {
-        div class="now-action" { p { "Last action, at " (time) ": " b { (title) } } (verdict) }
-    })
+    ShownVerdict { tone, symbol, name: verdict.name(), sentence, notes: verdict.list_caveats() }
 }
 
 /// What to say instead of a verdict whose recovery the present does not confirm.
@@ -142,7 +177,7 @@ fn describe_assessment(
         sentence = sentence.without_rules();
     }
     let (mut notes, stored) = (Vec::new(), judge_action(state, action));
-    // The card's headline already says why a cleared alert is in doubt.
+    // The headline above the axis already says why a cleared alert is in doubt.
     let is_said = assessment.judgement == Judgement::Inconclusive && lanes.are_unsettled();
     notes.extend(assessment.find_reason().filter(|_| !is_said));
     notes.extend(assessment.list_limits());
@@ -159,9 +194,8 @@ fn describe_assessment(
     } else {
         notes.push(assessment.describe_extent());
     }
-    let label =
-        draw_label("status", tone, symbol, &stored.qualify_name(assessment.to_plain().label()));
-    ShownVerdict { label, sentence: sentence.to_text(), notes }
+    let name = stored.qualify_name(assessment.to_plain().label());
+    ShownVerdict { tone, symbol, name, sentence: sentence.to_text(), notes }
 }
 
 /// The fraction of the assessment's `after` window that lies before `present.known_end`. The known
@@ -178,6 +212,10 @@ pub(super) fn draw_fold(class: &str, warning: &str, reasons: &[String]) -> Html 
         return Html::default();
     }
     html! { details class={ "caveat " (class) } { summary { (warning) } (reasons.join(" ")) } }
+}
+
+pub(super) fn draw_warning(text: &str) -> Html {
+    html! { p class="axis-warning" { (draw_label("status", Tone::Warning, Icon::Warn, text)) } }
 }
 
 pub(crate) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> Html {

@@ -1,7 +1,7 @@
 //! Keeps the first screen from giving two worst values, or two baselines, for one quantity.
 //!
 //! A scan samples the alert's metric at other times and over other ranges than the rule does. Where
-//! their figures would compete, the lead refers to the alert's card instead.
+//! their figures would compete, the lead refers to the alert's row instead.
 
 use evidence::display::format_value;
 use evidence::query::scanner;
@@ -12,7 +12,7 @@ use service_types::changes::{OrderOfEvents, Signal};
 
 const REFERENCE: &str = "as in the alert above";
 
-/// `live` is the reading that the card shows. Without one, or after a recovery, the card gives a worst
+/// `live` is the reading that the axis shows. Without one, or after a recovery, the axis gives a worst
 /// value. Otherwise it gives only the present value and the normal one.
 pub(super) fn defer_to_alert(
     order: &mut OrderOfEvents,

@@ -1,4 +1,4 @@
-//! Draws what the alert did beside what its metric did, beneath the one state that follows from both.
+//! Draws what the alert did beside what its metric did, and the one state that follows from both.
 //!
 //! An alert also clears when a guard applies or its service is gone. So only an alert and a metric that
 //! agree are called a recovery, or are green.
@@ -68,7 +68,7 @@ impl Headline {
 }
 
 /// Such as `Cleared, but the metric's data is missing`.
-pub(crate) fn describe_doubt(doubt: Doubt) -> String {
+fn describe_doubt(doubt: Doubt) -> String {
     qualify_clearing(doubt.describe())
 }
 
@@ -76,25 +76,21 @@ fn qualify_clearing(reason: &str) -> String {
     format!("Cleared, but {reason}")
 }
 
-/// Without a reading, there is only the alert. `quantity` names a figure that has no unit.
-pub(super) fn draw_facts(
-    state: &State,
-    present: Option<&Present>,
-    lanes: &ShownLanes,
-    quantity: Option<&str>,
-) -> Html {
+/// The one state that follows from both facts. Empty while the alert fires.
+pub(super) fn draw_headline(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> Html {
+    let headline = Headline::find(state, present, lanes, find_alert(state, present, lanes));
+    headline.map(Headline::draw).unwrap_or_default()
+}
+
+/// Without a reading, there is only the alert.
+pub(super) fn draw_facts(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> Html {
     let alert = find_alert(state, present, lanes);
+    let Some(present) = present else { return draw_record(state, lanes, alert) };
     let headline = Headline::find(state, present, lanes, alert);
-    let html = headline.map(Headline::draw).unwrap_or_default();
-    let Some(present) = present else { return html + draw_record(state, lanes, alert) };
     html! {
-        (html)
         dl class="two-facts" {
+            div { dt class="sr-only" { "The metric" } (draw_metric(present, headline)) }
             @if let Some(alert) = alert { (draw_alert(alert, present.read_at, lanes)) }
-            div {
-                dt class="meta" { (quantity.unwrap_or("The metric")) }
-                (draw_metric(present, headline))
-            }
         }
         @if let Some(why) = present.explain_withheld_names() { p class="meta" { (why) } }
     }
@@ -120,7 +116,7 @@ fn draw_alert(alert: Firing, now: Micros, lanes: &ShownLanes) -> Html {
     let tone = if alert.is_firing && !is_set_aside { Tone::Danger.class() } else { "" };
     html! {
         div {
-            dt class="meta" { @if alert.is_level { "The level" } @else { "The alert" } }
+            dt class="sr-only" { @if alert.is_level { "The level" } @else { "The alert" } }
             dd {
                 b class={ "alert-fact " (tone) } { (alert.state_fact(now)) }
                 @if is_set_aside { " (set aside)" }

@@ -3,6 +3,7 @@
 //! A figure shows little: the lines that its claim is about, from just before the trigger, with a
 //! legend beneath them. Its shapes have no classes, so the same ones make a file.
 
+mod axis_rows;
 mod bars;
 mod claim;
 mod description;
@@ -23,6 +24,7 @@ mod selection;
 #[cfg(test)]
 mod tests;
 
+pub use axis_rows::{AxisRows, DrawnLanes};
 pub(crate) use drawing::wrap_aligned_plot;
 pub use effect::{EffectFigure, EffectRow};
 pub use leadership::LeadershipFigure;
@@ -80,6 +82,8 @@ pub struct FigureOptions {
     pub impact_span: Option<Window>,
     /// When the last episode before that time ended. The key chart shows nothing older.
     pub earlier_episode_end: Option<Micros>,
+    /// What the key chart has beneath its metric.
+    pub rows: AxisRows,
     /// What a report and its author chose. It overrides `view`.
     presentation: Presentation,
     /// The marks besides the key times, in order of time.

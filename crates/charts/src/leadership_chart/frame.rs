@@ -7,9 +7,6 @@ use super::text::measure;
 use crate::inline::axis::{LABEL_LINE_HEIGHT, count_label_lines};
 use evidence::time::{Micros, Window};
 
-/// The wall's alerts need these shares of the width for their names and their states.
-const WALL_NAME_SHARE: f64 = 0.3;
-const WALL_VALUE_SHARE: f64 = 0.19;
 /// Longer names are shortened, so that most of the width remains for the data.
 const MAX_NAME_SHARE: f64 = 0.3;
 /// What the bars get of the width that they share with the lanes.
@@ -55,11 +52,6 @@ impl LeadershipLayout {
                 size("is-narrow", 320.0, 12.0, Panels::Lanes),
                 size("is-medium", 480.0, 12.0, Panels::Lanes),
                 size("is-wide", 740.0, 12.0, Panels::Lanes),
-            ],
-            Self::Wall => vec![
-                size("is-narrow", 680.0, 22.0, Panels::Lanes),
-                size("is-medium", 900.0, 22.0, Panels::Lanes),
-                size("is-wide", 1120.0, 22.0, Panels::Lanes),
             ],
             Self::Figure => vec![
                 size("is-narrow", 340.0, 12.0, Panels::Lanes),
@@ -149,10 +141,7 @@ impl Frame {
     pub fn new(scene: &Scene<'_>, size: Size) -> Self {
         let Size { width, font, .. } = size;
         let panels = if scene.axis.is_some() { size.panels } else { Panels::Bars };
-        let is_wall = scene.layout == LeadershipLayout::Wall;
-        let (left, right) = if is_wall && panels == Panels::Lanes {
-            (WALL_NAME_SHARE * width, (1.0 - WALL_VALUE_SHARE) * width)
-        } else if scene.is_aligned() {
+        let (left, right) = if scene.is_aligned() {
             (ALIGNED_NAME_WIDTH, width - ALIGNED_END_WIDTH)
         } else {
             let names = measure_names(scene, font, panels).min(MAX_NAME_SHARE * width);
@@ -164,12 +153,7 @@ impl Frame {
         };
         // Few rows may be higher. A lane has room for a state below its name.
         let is_few = scene.rows.len() <= 4;
-        let lane_height = match scene.layout {
-            LeadershipLayout::Wall if !is_few => 1.8,
-            LeadershipLayout::Wall => 2.1,
-            _ if is_few => 2.8,
-            _ => 2.25,
-        };
+        let lane_height = if is_few { 2.8 } else { 2.25 };
         let bar_height = if is_few { 2.0 } else { 1.55 };
         let line = (1.75 * font).round();
         let markers = match scene.markers.as_slice() {
@@ -189,8 +173,7 @@ impl Frame {
                 (Some(lanes), Some(rows(left, right, lanes.bottom + 2.5 * line, bar_height)))
             }
         };
-        let ticks = if is_wall { 0.0 } else { line };
-        let bottoms = [lanes.map(|lanes| lanes.bottom + ticks), bars.map(|bars| bars.bottom)];
+        let bottoms = [lanes.map(|lanes| lanes.bottom + line), bars.map(|bars| bars.bottom)];
         let height = bottoms.into_iter().flatten().fold(0.0, f64::max).round();
         Self { width, height, font, lanes, bars }
     }

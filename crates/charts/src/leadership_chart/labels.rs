@@ -3,11 +3,10 @@
 //! charming can neither style one label of an axis nor keep labels apart, and ECharts would read braces
 //! in a formatted name as placeholders. So no text goes into the option.
 
-use super::LeadershipLayout;
 use super::frame::{Area, Frame, SMALL_TEXT};
-use super::levels::{Level, OVER_RATIO};
+use super::levels::Level;
 use super::paint::Paint;
-use super::rows::{Concern, Counts, Row};
+use super::rows::{Concern, Row};
 use super::scene::{Scene, format_time};
 use super::segments::Segment;
 use super::text::{Pen, add_title, shorten_name};
@@ -47,9 +46,7 @@ impl Labels<'_> {
         let mut svg = self.draw_markers(lanes, axis);
         for (row, lane) in rows.iter().zip(lanes.split_rows(rows.len())) {
             svg += self.draw_name(row, lane, is_alone);
-            let has_share_moved = self.has_share_moved(row);
-            let labelled =
-                row.segments.iter().filter(|one| one.level != Level::Even || has_share_moved);
+            let labelled = self.scene.chart.list_labelled(row);
             svg.extend(labelled.map(|one| self.label_segment(row, one, lane, axis)));
             for period in &row.blocked {
                 svg += self.label_blocked(lane.cover(axis, *period, Paint::Blocked));
@@ -58,10 +55,7 @@ impl Labels<'_> {
                 svg += self.draw_value(row, lane, true);
             }
         }
-        if self.scene.layout != LeadershipLayout::Wall {
-            svg += self.draw_ticks(lanes, axis);
-        }
-        svg
+        svg + self.draw_ticks(lanes, axis)
     }
 
     fn label_bars(&self, bars: Area) -> Html {
@@ -110,29 +104,16 @@ impl Labels<'_> {
         area.right + 0.65 * self.font
     }
 
-    /// When one of three brokers fails, the others stay even but lead half as many again. Only their
-    /// counts can show that.
-    fn has_share_moved(&self, row: &Row) -> bool {
-        let starts = row.segments.iter().map(|segment| segment.window.start);
-        let shares: Vec<f64> = starts.filter_map(|at| self.scene.chart.even_share_at(at)).collect();
-        let least = shares.iter().copied().fold(f64::INFINITY, f64::min);
-        shares.iter().any(|share| *share >= OVER_RATIO * least)
-    }
-
     /// A label ends where a stall begins, and is left out unless it fits. It avoids the line of the
     /// chosen time if there is room after that.
     fn label_segment(&self, row: &Row, segment: &Segment, lane: Area, axis: Window) -> Html {
-        let paint = Paint::of_level(segment.level);
-        let counts = segment.find_usual_counts().map(Counts::describe).unwrap_or_default();
-        let (text, pen) = match segment.level {
-            Level::Over => (counts, Pen::new(self.font, "var(--on-solid)").bold(true)),
-            Level::Under => (counts, Pen::new(self.font, TEXT)),
-            Level::Even | Level::Unrated => (counts, Pen::new(self.font, SECONDARY)),
-            Level::Absent | Level::NoData => (paint.explain(), Pen::new(self.font, TEXT)),
+        let text = segment.describe();
+        let pen = match segment.level {
+            Level::Over => Pen::new(self.font, "var(--on-solid)").bold(true),
+            Level::Even | Level::Unrated => Pen::new(self.font, SECONDARY),
+            Level::Under | Level::Absent | Level::NoData => Pen::new(self.font, TEXT),
         };
-        let Window { start, end } = segment.window;
-        let stalls = row.blocked.iter().filter(|period| period.end > start);
-        let free_until = stalls.map(|period| period.start).fold(end, Ord::min);
+        let Window { start, end: free_until } = row.find_unblocked(segment);
         let (first, last) = (lane.locate(axis, start) + PADDING, lane.locate(axis, free_until));
         let after_cursor = self.scene.find_cursor().map(|at| lane.locate(axis, at) + PADDING);
         let width = pen.measure(&text);

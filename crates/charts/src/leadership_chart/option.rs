@@ -13,13 +13,13 @@ use charming::element::{
     MarkLineData, MarkLineVariant, Symbol,
 };
 use charming::series::{Bar, Line};
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 
 pub(super) fn build_option(scene: &Scene<'_>, frame: &Frame) -> Chart {
     let mut chart = Chart::new().animation(false);
     let mut grid_index = 0;
     if let Some((lanes, axis)) = frame.lanes.zip(scene.axis) {
-        chart = add_lanes(chart, scene, lanes, axis);
+        chart = add_lanes(chart, &scene.rows, lanes, axis, scene.find_cursor());
         grid_index += 1;
     }
     match frame.bars {
@@ -38,15 +38,20 @@ fn hide_axis(kind: AxisType) -> Axis {
 
 /// The axes count pixels. Edges are then sharp, and a new reading that moves none of them has the same
 /// option, whose drawing is in the cache.
-fn add_lanes(chart: Chart, scene: &Scene<'_>, lanes: Area, axis: Window) -> Chart {
+pub(super) fn add_lanes(
+    chart: Chart,
+    rows: &[Row],
+    lanes: Area,
+    axis: Window,
+    cursor: Option<Micros>,
+) -> Chart {
     let mut chart = chart
         .grid(place_grid(lanes))
         .x_axis(hide_axis(AxisType::Value).min(lanes.left).max(lanes.right))
         .y_axis(hide_axis(AxisType::Value).inverse(true).min(lanes.top).max(lanes.bottom));
     // A mark area has one style for all its rectangles, so each paint is a series.
     for paint in Paint::DRAWING_ORDER {
-        let rows = scene.rows.iter().zip(lanes.split_rows(scene.rows.len()));
-        let areas: Vec<Area> = rows
+        let areas: Vec<Area> = (rows.iter().zip(lanes.split_rows(rows.len())))
             .flat_map(|(row, lane)| {
                 let periods = list_periods(row, paint).into_iter();
                 periods.map(move |period| lane.cover(axis, period, paint))
@@ -59,7 +64,7 @@ fn add_lanes(chart: Chart, scene: &Scene<'_>, lanes: Area, axis: Window) -> Char
             chart = chart.series(draw_areas(&areas, style.border_width(border_width)));
         }
     }
-    if let Some(at) = scene.find_cursor() {
+    if let Some(at) = cursor {
         let x = lanes.locate(axis, at).min(lanes.right - 1.0).max(lanes.left + 1.0);
         let cursor = Area { left: x - 1.0, right: x + 1.0, ..lanes };
         chart = chart.series(draw_areas(&[cursor], ItemStyle::new().color("var(--accent)")));

@@ -37,6 +37,13 @@ pub struct SizedOption {
     pub height: u16,
 }
 
+impl SizedOption {
+    pub(crate) fn new(chart: &charming::Chart, width: u16, height: u16) -> Self {
+        // Serializing fails only for a map whose keys are not strings.
+        Self { json: serde_json::to_string(chart).unwrap_or_default(), width, height }
+    }
+}
+
 /// The chart in one width.
 #[derive(Clone, Debug)]
 struct Variant {
@@ -82,8 +89,7 @@ impl Variant {
             reason = "a layout has few rows, and is about a thousand pixels wide"
         )]
         let (width, height) = (frame.width as u16, frame.height as u16);
-        // Serializing fails only for a map whose keys are not strings.
-        let json = serde_json::to_string(&build_option(scene, &frame)).unwrap_or_default();
+        let option = SizedOption::new(&build_option(scene, &frame), width, height);
         let mut labels = draw_labels(scene, &frame);
         if let Some((lanes, axis)) = frame.lanes.zip(scene.axis)
             && scene.layout == LeadershipLayout::Page
@@ -99,7 +105,7 @@ impl Variant {
                 lanes.height()
             );
         }
-        Self { class: size.class, frame, option: SizedOption { json, width, height }, labels }
+        Self { class: size.class, frame, option, labels }
     }
 }
 
@@ -113,11 +119,9 @@ impl LeadershipPlan {
         let mut drawn = DrawnLeadership::default();
         let mut pictures = Html::default();
         for (variant, drawing) in self.variants.iter().zip(drawings) {
-            let Frame { width, height, lanes, .. } = variant.frame;
-            let shapes = Html::trust(unwrap_svg(drawing).to_owned()) + &variant.labels;
+            let Frame { width, height, .. } = variant.frame;
+            let shapes = unwrap_svg(drawing) + &variant.labels;
             pictures += self.wrap_picture(variant, &shapes);
-            drawn.lanes_percent =
-                lanes.map(|lanes| 100.0 * lanes.left / width..100.0 * lanes.right / width);
             if self.layout == LeadershipLayout::Figure {
                 drawn.svg = self.draw_file(shapes, width, height);
             }
@@ -133,7 +137,6 @@ impl LeadershipPlan {
                 format_html!("{key}<details><summary>Table of values</summary>{table}</details>"),
             ),
             LeadershipLayout::Card => ("in-card", key + hidden_table()),
-            LeadershipLayout::Wall => ("in-wall", hidden_table()),
             // A document describes its figures itself.
             LeadershipLayout::Figure => ("in-figure", key),
         };
@@ -212,7 +215,18 @@ impl LeadershipPlan {
 }
 
 /// The content of an SVG element.
-fn unwrap_svg(drawing: &str) -> &str {
+fn unwrap_svg(drawing: &str) -> Html {
     let content = drawing.split_once('>').and_then(|(_, rest)| rest.strip_suffix("</svg>"));
-    content.unwrap_or_default()
+    Html::trust(content.unwrap_or_default().to_owned())
+}
+
+/// Makes the drawing of `option` fill a box of any size.
+pub(crate) fn stretch_drawing(option: &SizedOption, drawing: &str) -> Html {
+    format_html!(
+        "<svg class=\"axis-series\" width=\"100%\" height=\"100%\" viewBox=\"0 0 {} {}\" \
+         preserveAspectRatio=\"none\" aria-hidden=\"true\">{}</svg>",
+        option.width,
+        option.height,
+        unwrap_svg(drawing)
+    )
 }

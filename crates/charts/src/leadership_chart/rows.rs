@@ -1,6 +1,6 @@
 //! Which brokers get a row of their own, and which share one.
 
-use super::levels::{Interval, Level};
+use super::levels::{Interval, Level, OVER_RATIO};
 use super::segments::{Segment, join_blocked, join_intervals, list_most_remarkable, measure_time};
 use super::{LeadershipBroker, LeadershipChart};
 use crate::inline::Tone;
@@ -64,6 +64,15 @@ pub(super) struct Row {
     pub states: Vec<String>,
     /// Whether one of those states is a fault.
     pub has_fault: bool,
+}
+
+impl Row {
+    /// The part of a segment before the first stall that covers it.
+    pub fn find_unblocked(&self, segment: &Segment) -> Window {
+        let Window { start, end } = segment.window;
+        let stalls = self.blocked.iter().filter(|period| period.end > start);
+        Window { start, end: stalls.map(|period| period.start).fold(end, Ord::min) }
+    }
 }
 
 struct Member<'a> {
@@ -169,6 +178,19 @@ fn share_row(name: String, concern: Concern, members: &[Member<'_>], axis: Optio
 }
 
 impl LeadershipChart {
+    /// The exceptions have a label. When one of three brokers fails, the others stay even but lead half
+    /// as many again. Only their counts can show that, so those get a label too.
+    pub(super) fn list_labelled<'a>(
+        &self,
+        row: &'a Row,
+    ) -> impl Iterator<Item = &'a Segment> + use<'a> {
+        let starts = row.segments.iter().map(|segment| segment.window.start);
+        let shares: Vec<f64> = starts.filter_map(|at| self.even_share_at(at)).collect();
+        let least = shares.iter().copied().fold(f64::INFINITY, f64::min);
+        let has_share_moved = shares.iter().any(|share| *share >= OVER_RATIO * least);
+        row.segments.iter().filter(move |one| one.level != Level::Even || has_share_moved)
+    }
+
     /// At most `max_rows` rows, which must be enough for one per concern. `intervals` are those of
     /// each broker, and `axis` is `None` if the rows have no lanes.
     pub(super) fn list_rows(

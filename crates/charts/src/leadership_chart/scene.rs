@@ -21,10 +21,6 @@ pub(super) struct Scene<'a> {
 }
 
 impl LeadershipLayout {
-    fn is_small(self) -> bool {
-        matches!(self, Self::Card | Self::Wall)
-    }
-
     /// More rows would push the rest of the screen, or of a printed page, out of view.
     fn limit_rows(self, has_lanes: bool) -> usize {
         match self {
@@ -32,7 +28,6 @@ impl LeadershipLayout {
             Self::Figure => 12,
             Self::Card if has_lanes => 6,
             Self::Card => 10,
-            Self::Wall => 5,
         }
     }
 }
@@ -51,15 +46,13 @@ impl<'a> Scene<'a> {
             Some(Window { start: lane.first()?.window.start, end: lane.last()?.window.end })
         });
         let axis = match layout {
-            _ if layout.is_small() && is_skewed => None,
-            LeadershipLayout::Wall => extent.and(chart.window),
+            LeadershipLayout::Card if is_skewed => None,
             _ if chart.fills_window => extent.and(chart.window),
             _ => extent,
         };
-        let markers =
-            axis.filter(|_| layout != LeadershipLayout::Wall).map_or_else(Vec::new, |axis| {
-                TimeAxis::of_window(axis).select(chart.markers.iter().map(TimeMarker::from))
-            });
+        let markers = axis.map_or_else(Vec::new, |axis| {
+            TimeAxis::of_window(axis).select(chart.markers.iter().map(TimeMarker::from))
+        });
         let mut rows = chart.list_rows(intervals, axis, layout.limit_rows(axis.is_some()));
         if chart.fills_window && axis.is_some() {
             rows.iter_mut().for_each(|row| row.states.clear());
@@ -72,10 +65,11 @@ impl<'a> Scene<'a> {
         self.chart.fills_window && self.axis.is_some()
     }
 
-    /// The chosen time, if a line marks it. A small layout always shows the end of its lanes.
+    /// The chosen time, if a line marks it. A card always shows the end of its lanes.
     pub(crate) fn find_cursor(&self) -> Option<Micros> {
         let (axis, at) = (self.axis.filter(|_| !self.is_aligned())?, self.chart.at);
-        (!self.layout.is_small() && (axis.start..=axis.end).contains(&at)).then_some(at)
+        (self.layout != LeadershipLayout::Card && (axis.start..=axis.end).contains(&at))
+            .then_some(at)
     }
 
     /// The count of a bar that has the full width.
@@ -97,11 +91,9 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// The time of the values. The card and the wall have it in their heading, and the card repeats it
-    /// beside lanes.
+    /// The time of the values. The card has it in its heading, and repeats it beside lanes.
     pub fn describe_time(&self) -> Option<String> {
         match self.layout {
-            LeadershipLayout::Wall => None,
             _ if self.is_aligned() => None,
             LeadershipLayout::Card if self.axis.is_none() => None,
             _ if self.chart.is_live => Some("Now".to_owned()),

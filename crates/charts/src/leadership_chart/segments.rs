@@ -1,6 +1,7 @@
 //! Reduces a lane to the parts that can be told apart on its axis.
 
 use super::levels::{Interval, Level};
+use super::paint::Paint;
 use super::rows::Counts;
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
@@ -32,6 +33,14 @@ impl Segment {
         self.window.end = interval.window.end;
         if measure_time(interval.window) > measure_time(self.longest.window) {
             self.longest = interval;
+        }
+    }
+
+    /// Its count, or else why it has none.
+    pub fn describe(&self) -> String {
+        match self.level {
+            Level::Absent | Level::NoData => Paint::of_level(self.level).explain(),
+            _ => self.find_usual_counts().map(Counts::describe).unwrap_or_default(),
         }
     }
 

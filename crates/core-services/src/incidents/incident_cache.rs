@@ -6,7 +6,7 @@
 use super::IncidentStore;
 use super::shared_reads::SharedReads;
 use crate::failed;
-use crate::incidents::alert_drawing::SharedDrawing;
+use crate::incidents::shared_drawing::SharedDrawing;
 use crate::incidents::spare_state::SpareState;
 use evidence::time::Micros;
 use futures::future::BoxFuture;
@@ -94,7 +94,7 @@ pub struct FoldedState {
     pub commands: HashSet<CommandId>,
     /// The hash of the last record.
     pub hash: [u8; 32],
-    pub alert_drawing: Option<SharedDrawing>,
+    pub drawing: Option<Arc<SharedDrawing>>,
 }
 
 /// A ledger's most recent events as JSON, with ratings withheld.

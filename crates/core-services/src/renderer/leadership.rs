@@ -1,7 +1,8 @@
 //! Draws the chart of partition leadership.
 
 use super::{ChartRenderer, RenderError};
-use charts::{DrawnLeadership, LeadershipChart, LeadershipLayout};
+use charts::{AxisLanes, DrawnLeadership, LeadershipChart, LeadershipLayout};
+use std::sync::Arc;
 
 impl ChartRenderer {
     pub async fn draw_leadership(
@@ -15,5 +16,13 @@ impl ChartRenderer {
             drawings.push(self.draw_laid_out(option).await?);
         }
         Ok(plan.assemble(&drawings))
+    }
+
+    /// Empty if no lane has a period on the axis.
+    pub async fn draw_lanes(&self, lanes: &AxisLanes) -> Result<Arc<str>, RenderError> {
+        match lanes.option.clone() {
+            Some(option) => self.draw_laid_out(option).await,
+            None => Ok(Arc::default()),
+        }
     }
 }

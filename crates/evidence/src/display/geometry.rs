@@ -27,6 +27,21 @@ impl ValueRange {
         if range.low < range.high { range } else { Self { low: 0.0, high: 1.0 } }
     }
 
+    /// Moves each end away from zero, to a number whose half is round too. 8.9 becomes 10, and 1.6
+    /// becomes 2.
+    #[must_use]
+    pub fn round_outwards(self) -> Self {
+        let round_up = |value: f64| {
+            if value <= 0.0 {
+                return 0.0;
+            }
+            let magnitude = 10_f64.powf(value.log10().floor());
+            let candidates = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0].map(|factor| factor * magnitude);
+            candidates.into_iter().find(|one| *one >= value).unwrap_or(10.0 * magnitude)
+        };
+        Self { low: 0.0 - round_up(-self.low), high: round_up(self.high) }
+    }
+
     /// Where a value lies, from 0 at the low end to 1 at the high end.
     pub fn share(self, value: f64) -> f64 {
         (value - self.low) / (self.high - self.low).max(f64::MIN_POSITIVE)

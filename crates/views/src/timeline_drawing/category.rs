@@ -30,19 +30,15 @@ impl Category {
         }
     }
 
-    /// The CSS colours of a mark and of the background of a span.
-    pub(super) fn colors(self) -> (&'static str, &'static str) {
+    /// The CSS colour of its marks.
+    pub(crate) fn colour(self) -> &'static str {
         match self {
-            Self::Typed(EntryType::Impact) | Self::Retraction => {
-                ("var(--danger-fill)", "var(--danger-bg)")
-            }
-            Self::Typed(EntryType::Alert) => ("var(--warning-fill)", "var(--warning-bg)"),
-            Self::Typed(EntryType::Change) => ("var(--unknown)", "var(--unknown-bg)"),
-            Self::Typed(EntryType::Mitigation) => ("var(--accent)", "var(--accent-bg)"),
-            Self::Typed(EntryType::Recovery) => ("var(--success-fill)", "var(--success-bg)"),
-            Self::Typed(EntryType::Investigation) | Self::Event => {
-                ("var(--neutral-fill)", "var(--surface-muted)")
-            }
+            Self::Typed(EntryType::Impact) | Self::Retraction => "var(--danger-fill)",
+            Self::Typed(EntryType::Alert) => "var(--warning-fill)",
+            Self::Typed(EntryType::Change) => "var(--unknown)",
+            Self::Typed(EntryType::Mitigation) => "var(--accent)",
+            Self::Typed(EntryType::Recovery) => "var(--success-fill)",
+            Self::Typed(EntryType::Investigation) | Self::Event => "var(--neutral-fill)",
         }
     }
 }

@@ -8,8 +8,9 @@ use super::related::{NEARBY_SECS, list_links, measure_offset, scope};
 use super::{Alerts, ending};
 use async_trait::async_trait;
 use core_services::failed;
-use core_services::incidents::alert_drawing::{Inputs, SharedDrawing};
 use core_services::incidents::listing::Summary;
+use core_services::incidents::shared_drawing::{Inputs, SharedDrawing};
+use core_services::parsing::track_reads;
 use core_services::queries::targets::SourceFacts;
 use core_services::requests::actors::signed_in;
 use core_services::requests::ids;
@@ -33,8 +34,9 @@ use service_types::error::ApiError;
 use service_types::related::{Nearby, Relatives};
 use service_types::scope::{Elsewhere, NextScan, ScopeChoices, ScopeReport};
 use services::caller::Session;
-use services::drawn_alert::{AlertDrawing, DrawAlert};
+use services::shared_drawing::{Drawing, PendingDrawing, Readings};
 use services::{AlertService, WriteService};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// However many people open the page, a source is asked for what is new only this often.
@@ -207,45 +209,41 @@ impl AlertService for Alerts {
         self.follower.read_alert_present(ledger, state, viewer).await
     }
 
-    async fn share_alert_drawing(
+    async fn share_drawing(
         &self,
         session: &Session,
         slug: &Slug,
-        draw: DrawAlert,
-    ) -> Result<Option<AlertDrawing>, ApiError> {
-        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
-        // Without a recorded status of the first look, the report also depends on the time.
-        if state.first_look_status().is_none() {
-            return Ok(None);
+        state: &State,
+        readings: &Readings,
+        draw: PendingDrawing<'_>,
+    ) -> Result<Drawing, ApiError> {
+        let (ledger, _) = self.access.authorize_incident(session, slug).await?;
+        // Without a recorded status of the first look, its report also depends on the time. A watched
+        // chart can expire without an event.
+        if state.alert().is_some() && state.first_look_status().is_none() || state.watch.is_some() {
+            return Ok(draw.await);
         }
         let incident = self.incidents.load_incident_through(&ledger, state.seq).await?;
-        let (service, viewer) = (self.clone(), signed_in(session)?.actor.id.clone());
-        let present =
-            service.follower.read_alert_present(ledger.clone(), state.clone(), viewer).await;
-        let Ok(Some(present)) = present else { return Ok(None) };
         let inputs = Inputs {
             slug: slug.clone(),
             seq: state.seq,
-            read_at: present.read_at,
-            problem: present.problem.clone(),
-            lanes: present.lanes.clone(),
-            resolved: self.identify_resolved(session, &state).await,
+            readings: readings.clone(),
+            resolved: self.identify_resolved(session, state).await,
         };
-        let last = incident.lock().await.alert_drawing.clone();
+        let last = incident.lock().await.drawing.clone();
         if let Some(last) = last.filter(|last| last.inputs == inputs) {
-            return Ok(Some(last.drawing));
+            return Ok(last.drawing.clone());
         }
 
-        let Some(report) = self.report_alert(session, slug, &state).await? else { return Ok(None) };
-        let chart = Box::pin(self.charts.summarize_alert_chart(&ledger, &state)).await;
-        let is_complete =
-            chart.is_ok() && inputs.resolved == self.identify_resolved(session, &state).await;
-        let drawing = draw(slug, &state, report, chart.unwrap_or_default(), present);
+        let (drawing, failure) = track_reads(draw).await;
+        let is_kept = drawing.is_complete
+            && failure.is_none()
+            && inputs.resolved == self.identify_resolved(session, state).await;
         let mut folded = incident.lock().await;
-        if is_complete && folded.state.seq == state.seq {
-            folded.alert_drawing = Some(SharedDrawing { inputs, drawing: drawing.clone() });
+        if is_kept && folded.state.seq == state.seq {
+            folded.drawing = Some(Arc::new(SharedDrawing { inputs, drawing: drawing.clone() }));
         }
-        Ok(Some(drawing))
+        Ok(drawing)
     }
 
     async fn set_level(

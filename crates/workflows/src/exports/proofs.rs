@@ -1,6 +1,7 @@
 //! Answers the [`ProofRequest`]s of a report or a page from stored evidence.
 
 mod analyses;
+mod axis_rows;
 mod charts;
 mod cited_lines;
 mod claims;

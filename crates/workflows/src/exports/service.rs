@@ -3,22 +3,25 @@
 use super::Reports;
 use super::proofs::ProofOptions;
 use async_trait::async_trait;
+use charts::MetricPlot;
 use core_services::commands::draft::Preparation;
 use core_services::commands::execute::{MAX_ATTEMPTS, write_conflict};
 use core_services::parsing::require_reads;
+use evidence::time::Window;
 use ledger::claim::Claim;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 use report::model::Report;
 use report::published::LaterRetractions;
-use service_types::charts::{ChartCards, ProofSize};
+use service_types::charts::{ChartCards, DrawnMetric, ProofSize};
 use service_types::error::ApiError;
 use services::ReportService;
 use services::batch::Batch;
 use services::caller::Session;
 use views::proof::{Proof, ProofRequest, Proofs};
 use views::steps::StepsView;
+use views::time_axis::Metric;
 
 #[async_trait]
 impl ReportService for Reports {
@@ -30,6 +33,22 @@ impl ReportService for Reports {
     ) -> Result<ChartCards, ApiError> {
         let (ledger, _) = self.access.authorize_incident(session, slug).await?;
         Ok(self.charts.load_chart_cards(&ledger, slug, state).await)
+    }
+
+    async fn draw_metric(
+        &self,
+        metric: Metric,
+        window: Window,
+        title: &str,
+    ) -> Option<DrawnMetric> {
+        let plot = MetricPlot::new(metric, window)?;
+        let drawing = self.charts.renderer.draw_laid_out(plot.option.clone()).await;
+        Some(DrawnMetric {
+            plot: plot.to_html(drawing.as_deref().unwrap_or_default()),
+            legend: plot.draw_legend(),
+            table: plot.draw_table(title),
+            failure: drawing.err().map(|error| format!("Cannot draw the chart: {error}")),
+        })
     }
 
     async fn draw_steps(

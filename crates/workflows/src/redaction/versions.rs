@@ -11,6 +11,7 @@
 use super::derived::Reach;
 use super::{RedactionPlan, Redactor};
 use crate::exports::versions::{AnsweredRequest, VersionContent, find_content};
+use crate::following::kafka::find_final_leadership;
 use core_services::failed;
 use ledger::claim::label_time;
 use ledger::id::{AnyId, BlobId, LedgerId};
@@ -225,7 +226,10 @@ impl<'a> Eraser<'a> {
                     affected.contains(&before.evidence) || affected.contains(&after.evidence)
                 })
             }
-            _ => false,
+            ProofRequest::KeyChart(_) => {
+                find_final_leadership(&self.state).is_some_and(|id| affected.contains(&id))
+            }
+            ProofRequest::Figure(_) => false,
         };
         affected.contains(&proof.evidence)
             || match &proof.content {

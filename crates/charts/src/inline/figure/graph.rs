@@ -77,6 +77,9 @@ pub(super) fn draw_graphs(
         drawing.append(&graph.draw(axis, height, options));
         sentences.extend(graph.describe(axis, options));
     }
+    let rows = options.rows.draw(axis.to_window());
+    drawing.append(&rows.drawing);
+    sentences.extend(rows.sentences);
     let marks = LabelledMarks::new(options, axis);
     drawing.append(&marks.draw_key());
     drawing.line_up(options);
@@ -84,6 +87,9 @@ pub(super) fn draw_graphs(
     let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")).with_time_axis());
     let day = if options.is_dated { String::new() } else { options.name_other_day(axis) };
     let mut figure = Figure::new(content, [day, omitted.describe()]);
+    if rows.has_lanes {
+        figure.add_detail("The lanes show how many partitions each broker leads");
+    }
     if let Some(names) = name_shades(&options.episodes, axis.to_window()) {
         figure.add_detail(&format!("Red strip: {names}"));
     }

@@ -5,13 +5,12 @@ use crate::following::QUERY_TIMEOUT;
 use crate::following::kafka::{Cluster, Content, Topic, find_final_leadership, find_onset};
 use analysis::framework::selection::query_of;
 use async_trait::async_trait;
-use charts::LeadershipLayout;
 use core_services::failed;
 use core_services::parsing::{hold_memory, require_reads};
 use core_services::requests::actors::signed_in;
 use core_services::requests::ids;
 use core_services::requests::refusal::refuse;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use kafka_analysis::{consumer_groups, leadership};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::event::IncidentState;
@@ -24,7 +23,7 @@ use service_types::error::ApiError;
 use service_types::kafka_readings::{
     FollowedPage, PageReading, ReadingTime, ShownReading, StoredReading,
 };
-use service_types::leaders::{DrawnLeaders, Leaders, LeadersLayout};
+use service_types::leaders::{DrawnLeaders, Leaders};
 use service_types::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapQueryForm, QueueMapSubmission,
     RunStarted,
@@ -148,29 +147,22 @@ impl KafkaService for Kafka {
     async fn draw_leaders(
         &self,
         leaders: &Leaders,
-        layout: LeadersLayout,
-    ) -> Result<DrawnLeaders, ApiError> {
-        let mut chart = leadership::chart_leaders(leaders);
-        // The headline tells of the whole history, however little of it the wall has room for.
+        window: Window,
+        max_rows: usize,
+    ) -> DrawnLeaders {
+        let chart = leadership::chart_leaders(leaders);
+        // The headline tells of the whole history, however little of it the axis shows.
         let headline = chart.headline();
-        let mut drawn = DrawnLeaders {
+        let lanes = chart.lay_out_on_axis(window, max_rows);
+        let drawing = self.renderer.draw_lanes(&lanes).await;
+        DrawnLeaders {
             lead: headline.lead,
             rest: headline.rest,
             is_alarming: headline.is_alarming,
-            ..DrawnLeaders::default()
-        };
-        let layout = match layout {
-            LeadersLayout::Headline => return Ok(drawn),
-            LeadersLayout::Wall { axis } => {
-                chart.window = chart.window.and(axis);
-                LeadershipLayout::Wall
-            }
-            _ => LeadershipLayout::Card,
-        };
-        let drawing = self.renderer.draw_leadership(&chart, layout).await.map_err(failed)?;
-        drawn.html = drawing.html.into_string();
-        drawn.lanes_percent = drawing.lanes_percent;
-        Ok(drawn)
+            lanes: lanes.to_html(drawing.as_deref().unwrap_or_default()),
+            table: lanes.table,
+            failure: drawing.err().map(|error| format!("Cannot draw the lanes: {error}")),
+        }
     }
 
     async fn follow_page(

@@ -5,6 +5,7 @@ use super::Charts;
 use super::cache::DrawingCache;
 use crate::exports::proofs::ProofKey;
 use analysis::framework::registry::Context;
+use charts::Chart;
 use charts::inline::ChartSummary;
 use core_services::analyzer::registry::Registry;
 use core_services::caches::Caches;
@@ -25,6 +26,7 @@ use ledger::text::headline;
 use safe_html::format_html;
 use service_types::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use service_types::error::ApiError;
+use std::sync::Arc;
 use std::time::Duration;
 use views::chip::chip;
 use views::describe_result;
@@ -200,6 +202,10 @@ impl CardBuilder<'_> {
             return ChartCard { figure, detail, html, as_of: None, ..card };
         }
         let is_unreadable = matches!(chart, Err(ApiError::Failed { .. }));
+        // The chart of an action compares two periods, which need their own labels.
+        if id == record.id.into() {
+            card.metric = chart.as_ref().ok().and_then(Chart::to_metric).map(Arc::new);
+        }
         if let Some(chart) = chart.ok().and_then(|chart| chart.summarize()) {
             let headline = record.summary().filter(|_| chart.figure.is_empty());
             return ChartCard {

@@ -17,8 +17,10 @@ use serde::{Deserialize, Serialize};
 use service_types::charts::{ChartCard, ChartLinks};
 use service_types::error::ApiError;
 use sources::Answer;
+use std::sync::Arc;
 use std::time::Duration;
 use store::blobs::BlobStore;
+use views::time_axis::Metric;
 
 /// A chart outlasts this many missed readings, as on a source that is under stress.
 const KEPT_INTERVALS: u32 = 3;
@@ -32,6 +34,7 @@ struct LiveChart {
     figure: String,
     detail: String,
     html: String,
+    metric: Option<Metric>,
 }
 
 impl Charts {
@@ -56,16 +59,18 @@ impl Charts {
                 sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
             safe.replace_others(query.ask.text(), &mut reading.data);
             let chart = palette.paint(result_chart(&query, reading, None, unit.as_deref())?);
-            chart.with_markers(&markers, omitted).with_episodes(episodes).fit_to_data().summarize()
+            let chart = chart.with_markers(&markers, omitted).with_episodes(episodes).fit_to_data();
+            Some((chart.summarize()?, chart.to_metric()))
         };
         let drawn = parse_blob(blobs, ledger, raw.into(), draw).await?;
-        let chart = drawn.map(|ChartSummary { figure, detail, html }| LiveChart {
+        let chart = drawn.map(|(ChartSummary { figure, detail, html }, metric)| LiveChart {
             executed_at: answer.executed_at,
             redactions: state.redactions.len(),
             is_partial: !answer.summary.missing.is_empty() || answer.summary.truncated.is_some(),
             figure,
             detail,
             html,
+            metric,
         });
         let lifetime = Duration::from_secs(watch.every_secs.into()) * KEPT_INTERVALS;
         self.share_chart(ledger).publish(&chart, lifetime).await
@@ -100,7 +105,8 @@ impl Charts {
         let is_current = |chart: &LiveChart| {
             (chart.executed_at, chart.redactions) == (reading.executed_at, state.redactions.len())
         };
-        let Some(LiveChart { is_partial, figure, detail, html, .. }) = shared.filter(is_current)
+        let Some(LiveChart { is_partial, figure, detail, html, metric, .. }) =
+            shared.filter(is_current)
         else {
             let warning = match reading.outcome {
                 Outcome::CouldNotAsk => "Update failed",
@@ -116,6 +122,7 @@ impl Charts {
             warning: is_partial.then(|| "Partial result".to_owned()),
             as_of: Some(reading.executed_at),
             html: html + "<p class=\"meta\">Live, not stored as evidence</p>",
+            metric: metric.map(Arc::new),
             // The downloads would show the stored result.
             ..ChartCard::new(
                 card.title.clone(),

@@ -2,6 +2,7 @@
 
 use super::ProofContext;
 use super::analyses::prove_with_view;
+use super::axis_rows::load_axis_rows;
 use crate::exports::charts::{load_figure, prove_effect};
 use analysis::framework::proofs::add_detail;
 use charts::inline::FigureOptions;
@@ -58,7 +59,8 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
             return Some(proof);
         }
     }
-    let options = present(context, id, options);
+    let mut options = present(context, id, options);
+    options.rows = Box::pin(load_axis_rows(context)).await;
     let mut proof = load_figure(context.stored, id, options).await.ok()?.into_proof(id, title);
     if let Some(lookback) = spec.and_then(describe_lookback) {
         let separator = if proof.detail.is_empty() { "" } else { ". " };

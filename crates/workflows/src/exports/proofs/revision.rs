@@ -4,6 +4,7 @@
 //! |---|---|
 //! | Every one | The incident's key times, its episodes, its alert and its redactions |
 //! | Of a claim, or the key chart | The evidence that it shows, and the words of its finding |
+//! | Of the key chart | Also the actions, the timeline and the last leader counts |
 //! | In a report | Also the times that are marked on its charts |
 //! | That an analysis gives | Also all the evidence that the analysis may choose from |
 //! | Of an action's effect | Both measurements, and the actions and timeline entries that may compete |
@@ -13,6 +14,7 @@
 
 use super::ProofContext;
 use super::analyses::{is_analysis_input, is_known_to_author};
+use crate::following::kafka::find_final_leadership;
 use evidence::time::Micros;
 use ledger::claim::{CitedEvidence, Claim};
 use ledger::id::{ActionId, AnyId, EvidenceId};
@@ -73,6 +75,11 @@ impl<'a> Revisions<'a> {
                 let mut claim = Claim::default();
                 claim.evidence.push(CitedEvidence::new(*id, Vec::new()));
                 self.add_claim(&claim, hasher);
+                if let Some(counts) = find_final_leadership(state) {
+                    add_shown_evidence(state, counts, hasher);
+                }
+                add_events(state, hasher);
+                state.fallen.len().hash(hasher);
             }
             ProofRequest::Effect(id) => add_effect(state, *id, hasher),
             ProofRequest::Figure(request) => {

@@ -1,0 +1,56 @@
+//! What the team's key chart has beneath its metric, as the overview's time axis does.
+
+use super::ProofContext;
+use crate::following::kafka::find_final_leadership;
+use charts::AxisLanes;
+use charts::inline::{AxisRows, DrawnLanes};
+use kafka_analysis::leadership::load_document_figure;
+use ledger::claim::label_time;
+use ledger::model::actor::Names;
+use ledger::model::state::State;
+use views::time_axis::{Mark, Marks, Target, is_change};
+use views::timeline_drawing::{Axis, Lanes, items};
+
+/// Page one has room for the brokers that stand out most, and one row for the rest.
+const MAX_BROKER_ROWS: usize = 4;
+
+/// Other audiences may not see the words of every entry, or the names of brokers. An author who has
+/// chosen the marks gets only those.
+pub(super) async fn load_axis_rows(context: ProofContext<'_>) -> AxisRows {
+    let has_rows = context.options.is_for_report
+        && context.presentation.is_some_and(|presentation| {
+            presentation.is_for_team && presentation.find_chosen_marks().is_none()
+        });
+    if !has_rows {
+        return AxisRows::default();
+    }
+    AxisRows { leadership: draw_lanes(context).await, changes: list_changes(context.stored.state) }
+}
+
+/// Each has the label of any other mark in a report, which is masked, and which a redaction looks for.
+fn list_changes(state: &State) -> Vec<Mark> {
+    let items = items(state, &Names::default(), Lanes::Kind, Axis::Occurred);
+    let changes: Vec<_> =
+        items.iter().filter(|item| !item.fallen && is_change(state, item)).collect();
+    let relabel = |mark: Mark| {
+        let Target::Item(id) = mark.target else { return None };
+        // A report names no IDs.
+        let origin = mark.period.start.short();
+        Some(Mark { label: label_time(state, id)?.label, origin, ..mark })
+    };
+    Marks::list(state, &changes).into_iter().filter_map(relabel).collect()
+}
+
+/// The counts that Inquest stored at the resolution, unless leadership was always even.
+async fn draw_lanes(context: ProofContext<'_>) -> Option<DrawnLanes> {
+    let state = context.stored.state;
+    let id = find_final_leadership(state).filter(|id| !state.is_retracted(*id))?;
+    let figure = Box::pin(load_document_figure(&context.stored, id, Vec::new())).await?;
+    let chart = figure.chart().clone();
+    let (headline, window) = (chart.headline(), chart.window?);
+    let lanes =
+        Some(chart.lay_out_on_axis(window, MAX_BROKER_ROWS)).filter(AxisLanes::has_exception)?;
+    let drawing = context.service.charts.renderer.draw_lanes(&lanes).await.ok()?;
+    let description = format!("Partitions led per broker: {} {}", headline.lead, headline.rest);
+    Some(DrawnLanes { lanes, drawing, description: description.trim_end().to_owned() })
+}
