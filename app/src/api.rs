@@ -38,6 +38,7 @@ pub(crate) mod proof_views;
 pub mod proofs;
 pub mod queue_map;
 pub mod read;
+pub(crate) mod recipient;
 pub mod redaction;
 pub(crate) mod related;
 pub(crate) mod report_editor;

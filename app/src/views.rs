@@ -27,7 +27,7 @@ pub(crate) struct Views {
     pub(crate) reversals: fn(&State, &Names, &ActorId, usize) -> Reversals,
     pub(crate) finding_uses: fn(&State, ledger::id::FindingId) -> Vec<String>,
     pub(crate) overview: fn(&State, &Names, &ActorId, usize) -> Overview,
-    pub(crate) hypothesis_details: fn(&State) -> Vec<(HypothesisId, HypothesisDetails)>,
+    pub(crate) hypothesis_details: fn(&State, &Names) -> Vec<(HypothesisId, HypothesisDetails)>,
     pub(crate) drafts: fn(&State) -> Drafts,
     pub(crate) chat_copy: fn(&State, &Slug, &str) -> String,
     pub(crate) chart_revision: fn(&State) -> u64,

@@ -1,4 +1,4 @@
-// Who is to perform an action, what its dialogs offer, and what is said when its hypothesis is ruled out.
+// Who is to perform an action or answer a question, what the dialogs offer, and what is said when a hypothesis is ruled out.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -196,4 +196,42 @@ test("the metric starts as the alert's chart, which needs no query and no direct
   await alerted.ada.send("add-action", { slug, text: "Add consumers", status: "proposed", chart });
   const [, effect] = (await alerted.loadState(slug)).actions["A-1"].expects;
   assert.deepEqual([effect.ask.text, effect.direction], ["depth", "down"]);
+});
+
+test("a question goes to a person, who takes it and answers in words", async () => {
+  const { api, connect, send, benId, readPage } = await openIncident("Asked by name");
+  await send(ada, "ask-question", { stream: `@${benId}`, text: "How many customers have written in?" });
+  const read = async () => {
+    const { assignee, taken } = await api.call("/items/Q-1");
+    return [assignee, taken];
+  };
+  assert.deepEqual(await read(), ["Ben", false]);
+  assert.match(readDialog(await readPage(ben, "/people?dialog=inbox")), /Ada asks you.*Assign to me/s);
+  await assert.rejects(send(ada, "take-question", { question: "Q-1" }), /403/);
+  await send(ben, "take-question", { question: "Q-1" });
+  assert.deepEqual(await read(), ["Ben", true]);
+
+  await connect(tokens.Ben).call("/questions/Q-1/answer", { text: "Fourteen." });
+  const [{ evidence, provenance }] = (await api.call("/items/Q-1")).answers;
+  assert.deepEqual([evidence, provenance], [[], "Stated by Ben, without evidence."]);
+  assert.match(toText(await readPage(ada, "/Q-1")), /Stated by Ben, without evidence/);
+});
+
+test("the API sends a question or a test to a person, and reassigns it", async () => {
+  const { api } = await openIncident("Asked through the API");
+  await api.call("/questions", { assignee: "ben", text: "Who is on call?" });
+  await api.call("/hypotheses", { text: "The release.", tests: [{ refuted_if: "It began earlier.", stream }, { refuted_if: "It goes on.", assignee: "Ben" }] });
+  const read = async (id) => (await api.call(`/items/${id}`)).assignee ?? null;
+  assert.deepEqual([await read("Q-1"), await read("Q-2"), await read("Q-3")], ["Ben", null, "Ben"]);
+  await api.call("/items/Q-1", { assignee: "" });
+  assert.equal(await read("Q-1"), null);
+});
+
+test("a verdict in words alone does not rule a hypothesis out", async () => {
+  const { api, send, benId, readPage } = await openIncident("Tested in words");
+  await send(ada, "propose-hypothesis", { text: "The release.", observation: "It began earlier.", stream: `@${benId}` });
+  const { hint } = await send(ben, "look-for", { question: "Q-1", observed: "yes", text: "It began on Monday." });
+  assert.match(hint, /^Saved as your statement/);
+  assert.notEqual((await api.call("/items/H-1")).status, "refuted");
+  assert.match(toText(await readPage(ada, "/hypotheses")), /Inconclusive: It began on Monday\. \(stated by Ben, without evidence\)/);
 });

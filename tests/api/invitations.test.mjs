@@ -229,3 +229,52 @@ test("a second link that a removed guest has followed admits no new guest either
   await server.ada.send("remove-member-with-streams", { slug, member: await findId(slug, "Gus") });
   assert.match(await (await join(undefined, second)).text(), /admits no new guests/);
 });
+
+test("a guest who enters a member's name is told so, and neither joins nor takes a stream", async () => {
+  const slug = await openWithStreams({ solo: "on" });
+  const [secret] = await invite(slug, ["prometheus"]);
+  await joinAsGuest(secret, "Nia Roy");
+  await server.ada.send("hand-over-with-streams", { slug, to: await findId(slug, "Nia Roy") });
+  const tryName = async (name) => (await post(server.address, undefined, "join", { secret, name })).text();
+  assert.match(await tryName(" nia  ROY "), /Nia Roy is already a member.*browser in which you joined/);
+  assert.match(await tryName("ada"), /Ada is already a member.*sign in/);
+  assert.equal(Object.keys((await load(slug)).state.members).length, 2);
+
+  const phone = await joinAsGuest(secret, "Nia on her phone");
+  assert.equal((await listOwners(slug))[0], "Nia Roy");
+  assert.match(await readBrief(phone, slug), /You were invited to Prometheus, but Nia Roy \(guest\) owns it\./);
+});
+
+const HOUR_US = 3_600_000_000;
+const readAccess = async (client, slug, guest) => (await (await client.get(`/rpc/eligibility?slug=${slug}`)).json()).guests[guest];
+
+test("a handover to a guest says when their access ends, and extends it", async () => {
+  const slug = await openWithStreams();
+  const [secret] = await invite(slug, []);
+  const guest = await joinAsGuest(secret, "Oli");
+  await joinAsGuest(secret, "Pam");
+  const to = await findId(slug, "Oli");
+  const html = await (await server.ada.get(`/i/${slug}/people?dialog=hand-over`)).text();
+  assert.match(html, /The access of Oli \(guest\) ends on .*Extend their access.*invite link, and so to Pam/s);
+
+  const { ends, extensions } = await readAccess(server.ada, slug, to);
+  assert.deepEqual(extensions.map((until) => Math.round((until - ends) / HOUR_US)), [7, 23, 71, 167]);
+  await server.ada.send("hand-over-with-streams", { slug, to, access_until: String(extensions[1]) });
+  const extended = await readAccess(guest, slug, to);
+  assert.deepEqual([extended.ends, extended.extensions], [extensions[1], []]);
+});
+
+test("an extension is limited to seven days and to whoever may invite, and a revoked guest cannot take over", async () => {
+  const slug = await openWithStreams();
+  const guest = await joinAsGuest((await invite(slug, []))[0], "Quin");
+  const to = await findId(slug, "Quin");
+  const { ends } = await readAccess(server.ada, slug, to);
+  const handOver = (client, hours) => client.send("hand-over-with-streams", { slug, to, access_until: String(ends + hours * HOUR_US) });
+  await assert.rejects(handOver(server.ada, 168), /at the latest/);
+  await assert.rejects(handOver(guest, 1), /403/);
+  assert.equal((await readAccess(server.ada, slug, to)).ends, ends);
+
+  await server.ada.send("revoke-join-link", { slug, link: (await listJoinLinks(server.ada, slug))[0].id });
+  await assert.rejects(handOver(server.ada, 1), /it has ended/);
+  await assert.rejects(server.ada.send("hand-over-with-streams", { slug, to }), /access has ended/);
+});

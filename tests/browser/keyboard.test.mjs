@@ -112,11 +112,9 @@ test("on a stream, e and f reach the query and the finding", async () => {
   await expectFocus("[data-key=f]");
 });
 
-test("a menu command is confirmed, and the focus stays on the page", async () => {
+test("a row's command is confirmed, and the focus stays on the page", async () => {
   await page.getByRole("tab", { name: "Open questions" }).press("Enter");
-  const menu = page.locator(".menu-anchor", { hasText: "Assign to me" }).first();
-  await menu.locator("summary").press("Enter");
-  await menu.getByText("Assign to me").press("Enter");
+  await page.locator("li.question").getByRole("button", { name: "Assign to me" }).first().press("Enter");
   await page.locator(".toast", { hasText: "Done" }).waitFor();
   await expectFocus("main *");
 });

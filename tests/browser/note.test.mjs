@@ -169,7 +169,7 @@ test("a question is asked, reassigned, and closed with what would be needed", as
   const row = page.getByRole("listitem").filter({ hasText: "swapping" });
   const id = await row.getByRole("link", { name: "Details" }).getAttribute("data-item");
   await chooseFromMenu(row, "Actions for this question", "Reassign");
-  const streams = dialog(page).getByLabel("Stream");
+  const streams = dialog(page).getByLabel("Send to");
   await streams.selectOption(await streams.locator("option", { hasText: "Code review (" }).getAttribute("value"));
   await submitDialog(dialog(page), "Reassign");
   await row.getByText("Code review").waitFor();

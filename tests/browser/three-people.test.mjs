@@ -272,7 +272,7 @@ step("each engineer arrives at a brief with their own stream and a first task", 
 });
 
 step("a question reaches only the owner of its stream", async () => {
-  await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { Stream: `${METRICS} (Max)` }, submit: "Ask" });
+  await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { "Send to": `${METRICS} (Max)` }, submit: "Ask" });
 
   await expectInboxes({ forMax: [["Ada asks you", QUESTION]] });
   await expectWork(ada, [`${MAX} ${QUESTION}`], ["Lena"]);

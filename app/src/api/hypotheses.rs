@@ -5,6 +5,8 @@
 #[cfg(feature = "ssr")]
 use super::answer::Answer;
 use super::codec::Text;
+#[cfg(feature = "ssr")]
+use super::recipient::Recipient;
 use evidence::time::Micros;
 use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
@@ -55,12 +57,14 @@ pub async fn propose_hypothesis(
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
     let times = incident_times(&slug).await?;
+    let recipient = Recipient::read(&slug, stream).await?;
+    let stream = recipient.stream.clone();
     let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
     let command = match parse_id(&hunch)? {
         None if refuters.is_empty() => Command::Hypothesis(HypothesisCommand::NoteHunch { text }),
         hunch => Command::Hypothesis(HypothesisCommand::Propose { hunch, text, refuters }),
     };
-    execute(slug, command_id, command).await
+    execute(slug, command_id, recipient.address(command)).await
 }
 
 /// Adds a refuter to a hypothesis. A hunch becomes a hypothesis with it.
@@ -77,6 +81,8 @@ pub async fn add_refuter(
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
     let times = incident_times(&slug).await?;
+    let recipient = Recipient::read(&slug, stream).await?;
+    let stream = recipient.stream.clone();
     let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
     let state = super::load_snapshot(&slug, None).await?.state;
     let command = match state.hypotheses.get(&hypothesis).filter(|found| found.proposed.is_none()) {
@@ -90,11 +96,11 @@ pub async fn add_refuter(
         }
         None => Command::Hypothesis(HypothesisCommand::AddRefuters { hypothesis, refuters }),
     };
-    execute(slug, command_id, command).await
+    execute(slug, command_id, recipient.address(command)).await
 }
 
 /// Records whether the refuting observation was made. A finding in `evidence` stands for the
-/// evidence that supports it.
+/// evidence that supports it. An answer in words alone is kept as a statement, and decides nothing.
 #[server(prefix = "/rpc", endpoint = "look-for")]
 pub async fn look_for(
     slug: Slug,
@@ -105,12 +111,16 @@ pub async fn look_for(
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
     let Answer { evidence, text } = Answer::read(&slug, question, evidence, text).await?;
-    execute(
-        slug,
-        command_id,
-        Command::Hypothesis(HypothesisCommand::LookFor { question, observed, evidence, text }),
-    )
-    .await
+    let is_unproven =
+        observed != Observed::CantTell && evidence.is_empty() && !text.trim().is_empty();
+    let observed = if is_unproven { Observed::CantTell } else { observed };
+    let command = HypothesisCommand::LookFor { question, observed, evidence, text };
+    let mut result = execute(slug, command_id, Command::Hypothesis(command)).await?;
+    if is_unproven {
+        let hint = "Saved as your statement. The test is inconclusive until a result has evidence.";
+        result.hint = Some(hint.to_owned());
+    }
+    Ok(result)
 }
 
 /// Relates a hypothesis to another.

@@ -87,7 +87,7 @@ pub(crate) async fn load_overview_screen(
         reversals: views::reversal::list_reversals(state, &snapshot.names, viewer, notes),
         work: views::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
-        hypothesis_details: views::overview::describe_hypotheses(state),
+        hypothesis_details: views::overview::describe_hypotheses(state, &snapshot.names),
     };
     Ok(Page { frame: snapshot.frame, view })
 }

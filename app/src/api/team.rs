@@ -5,6 +5,8 @@
 //! choice never takes a stream from a member whom the change does not concern.
 
 use super::codec::Text;
+#[cfg(feature = "ssr")]
+use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Role;
@@ -12,7 +14,7 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
-use service_types::records::JoinLink;
+use service_types::records::{GuestAccess, JoinLink};
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
@@ -99,15 +101,36 @@ pub async fn invite(
     Ok(Invitations { links })
 }
 
+/// For a guest, `access_until` can give a later end of their access, in microseconds.
 #[server(prefix = "/rpc", endpoint = "hand-over-with-streams")]
 pub async fn hand_over_with_streams(
     slug: Slug,
     command_id: CommandId,
     to: ActorId,
     #[server(default)] owners: Vec<String>,
+    #[server(default)] access_until: String,
 ) -> Result<CommandResult, ApiError> {
+    if let Some(until) = non_blank(access_until) {
+        extend_successor(&slug, &to, &until).await?;
+    }
     let handover = Command::Team(TeamCommand::HandOver { to, streams_to: None });
     execute_with_owners(slug, command_id, &owners, handover).await
+}
+
+/// This precedes the handover, after which the caller may no longer grant access.
+#[cfg(feature = "ssr")]
+async fn extend_successor(slug: &Slug, successor: &ActorId, until: &str) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    let state = load_snapshot(slug, None).await?.state;
+    // A form that is sent twice has already done both.
+    if state.incident.as_ref().is_some_and(|incident| incident.coordinator == *successor) {
+        return Ok(());
+    }
+    drop(state);
+    let Ok(until) = until.parse().map(Micros) else {
+        return Err(invalid("extend the access", &format!("\"{until}\" is not a time")));
+    };
+    backend.members.extend_guest_access(&session, slug, successor, until).await
 }
 
 #[server(prefix = "/rpc", endpoint = "end-solo-with-streams")]
@@ -207,22 +230,26 @@ fn belongs_to_bystander(state: &State, stream: &Stream, change: &Command) -> boo
     stream.owner.is_some() && stream.owner.as_ref() != releasing
 }
 
-/// For each stream, the members to whom it cannot be given, whatever their role.
+/// What only the server knows about the members who might get a stream or take over.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BarredOwners(BTreeMap<StreamKey, Vec<ActorId>>);
+pub struct Eligibility {
+    /// For each stream, the members to whom it cannot be given, whatever their role.
+    barred: BTreeMap<StreamKey, Vec<ActorId>>,
+    pub(crate) guests: BTreeMap<ActorId, GuestAccess>,
+}
 
-impl BarredOwners {
+impl Eligibility {
     pub(crate) fn permits(&self, stream: &StreamKey, member: &ActorId) -> bool {
-        self.0.get(stream).is_none_or(|barred| !barred.contains(member))
+        self.barred.get(stream).is_none_or(|barred| !barred.contains(member))
     }
 }
 
-/// Only someone who may assign streams learns of the members' tokens and of their access to sources.
-#[server(prefix = "/rpc", endpoint = "barred-owners", input = GetUrl, output = Text)]
-pub async fn list_barred_owners(slug: Slug) -> Result<BarredOwners, ApiError> {
+/// Only someone who may assign streams learns of the members' tokens, links and access to sources.
+#[server(prefix = "/rpc", endpoint = "eligibility", input = GetUrl, output = Text)]
+pub async fn load_eligibility(slug: Slug) -> Result<Eligibility, ApiError> {
     let (backend, session) = request_context().await?;
     let state = load_snapshot(&slug, None).await?.state;
-    let mut barred = BarredOwners::default();
+    let mut barred: BTreeMap<StreamKey, Vec<ActorId>> = BTreeMap::new();
     let members = &backend.members;
     for stream in &state.streams {
         for member in state.members.keys() {
@@ -233,9 +260,13 @@ pub async fn list_barred_owners(slug: Slug) -> Result<BarredOwners, ApiError> {
                 Err(error) => return Err(error),
             };
             if is_refused || is_barred_from_streams(&state, member) {
-                barred.0.entry(key.clone()).or_default().push(member.clone());
+                barred.entry(key.clone()).or_default().push(member.clone());
             }
         }
     }
-    Ok(barred)
+    let guests = match members.list_guest_access(&session, &slug).await {
+        Err(ApiError::Refused { .. }) => BTreeMap::new(),
+        listed => listed?,
+    };
+    Ok(Eligibility { barred, guests })
 }

@@ -1,4 +1,4 @@
-//! Questions to streams.
+//! Questions to streams and people.
 
 pub(crate) mod dialogs;
 pub(crate) mod forms;

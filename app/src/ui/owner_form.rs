@@ -5,23 +5,23 @@ use super::error::describe;
 use super::page::PageContext;
 use super::reactive::{effect, resource};
 use super::status::{Tone, notice};
-use crate::api::team::{BarredOwners, list_barred_owners};
+use crate::api::team::{Eligibility, load_eligibility};
 use leptos::prelude::*;
 
 /// The content of a dialog, which `render` builds once the server has said whom to leave out.
 pub(crate) fn render_owner_form(
     page: PageContext,
-    render: impl Fn(BarredOwners) -> AnyView + Send + Sync + 'static,
+    render: impl Fn(Eligibility) -> AnyView + Send + Sync + 'static,
 ) -> AnyView {
     let slug = page.slug();
-    let barred = resource(|| (), move |()| list_barred_owners(slug.clone()));
-    let render: Box<dyn Fn(BarredOwners) -> AnyView + Send + Sync> = Box::new(render);
+    let eligibility = resource(|| (), move |()| load_eligibility(slug.clone()));
+    let render: Box<dyn Fn(Eligibility) -> AnyView + Send + Sync> = Box::new(render);
     let render = StoredValue::new(render);
     let content = move || {
-        barred.get().map(|loaded| match loaded {
-            Ok(barred) => {
+        eligibility.get().map(|loaded| match loaded {
+            Ok(eligibility) => {
                 effect(|_| super::dom::focus_loaded_dialog());
-                render.with_value(|render| render(barred))
+                render.with_value(|render| render(eligibility))
             }
             Err(error) => notice(Tone::Danger, describe(&error)),
         })

@@ -2,6 +2,7 @@
 
 pub(crate) mod alert_tokens;
 pub(crate) mod credentials;
+mod guest_access;
 pub(crate) mod links;
 pub(crate) mod roster;
 pub mod seats;

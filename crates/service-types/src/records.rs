@@ -21,8 +21,8 @@ pub use leadership::{
 };
 pub use listing::{IncidentListing, IncidentRemarks};
 pub use people::{
-    Account, AccountChange, Colleague, InvitationPreview, MemberKind, Roster, RosterMember,
-    SourceStatus,
+    Account, AccountChange, Colleague, GuestAccess, InvitationPreview, MemberKind, Roster,
+    RosterMember, SourceStatus,
 };
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
 pub use search::{

@@ -1,7 +1,8 @@
 //! The operations that clients call, as one trait for each service, so that clients depend on no I/O.
 //!
 //! Each method authorizes against the session it is given. The types of requests and responses are in
-//! the crate `service-types`, and [`batch`], [`meaning`] and [`actions`] build the commands of a request.
+//! the crate `service-types`, and [`batch`], [`meaning`], [`actions`] and [`questions`] build the commands
+//! of a request.
 
 mod accounts;
 pub mod actions;
@@ -17,6 +18,7 @@ mod kafka;
 pub mod meaning;
 mod members;
 mod queries;
+pub mod questions;
 mod redactions;
 mod reports;
 pub mod shared_drawing;

@@ -9,9 +9,10 @@ use ledger::model::event::Role;
 use service_types::credentials::{CredentialInfo, IssuedCredential, MemberAgent, NewCredential};
 use service_types::error::ApiError;
 use service_types::records::{
-    ActiveLink, AlertTokenInfo, Colleague, InvitationPreview, IssuedAlertToken, IssuedToken,
-    JoinLink, NewToken, Roster, TokenInfo,
+    ActiveLink, AlertTokenInfo, Colleague, GuestAccess, InvitationPreview, IssuedAlertToken,
+    IssuedToken, JoinLink, NewToken, Roster, TokenInfo,
 };
+use std::collections::BTreeMap;
 
 #[async_trait]
 pub trait MemberService: Send + Sync {
@@ -48,7 +49,23 @@ pub trait MemberService: Send + Sync {
         link: &str,
     ) -> Result<(), ApiError>;
 
-    /// Joins as a guest. Returns the session cookie's value and the incident's slug.
+    /// When the access of each guest ends. Only for someone who may create links.
+    async fn list_guest_access(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<BTreeMap<ActorId, GuestAccess>, ApiError>;
+
+    /// Extends the link of a guest, and with it the sessions of all who joined by that link.
+    async fn extend_guest_access(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        guest: &ActorId,
+        until: Micros,
+    ) -> Result<(), ApiError>;
+
+    /// Joins as a guest, under a name that no member has. Returns the session cookie's value and the incident's slug.
     async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError>;
 
     /// Whether the caller is already a guest of the link's incident.

@@ -114,6 +114,30 @@ impl People {
         select.bind(&ledger.0).fetch_all(&self.database).await?.into_iter().map(to_link).collect()
     }
 
+    /// Moves the expiry of a link that is still active to the later time `until`. Each session of
+    /// its guests then lasts as long, unless it goes unused for `idle_us`.
+    pub async fn extend_link(
+        &self,
+        link: &str,
+        now: Micros,
+        until: Micros,
+        idle_us: i64,
+    ) -> Result<(), StoreError> {
+        let extend = |statement: &'static str| {
+            sql("extend a join link", statement).bind(link).bind(now.0).bind(until.0)
+        };
+        let invitation = extend(
+            "update links set expires_at_us = $3 \
+             where link_id = $1 and expires_at_us > $2 and expires_at_us < $3",
+        );
+        let sessions = extend(
+            "update sessions set expires_at_us = \
+                 case when last_seen_at_us + $4 < $3 then last_seen_at_us + $4 else $3 end \
+             where link_id = $1 and expires_at_us > $2 and expires_at_us < $3",
+        );
+        self.database.begin(link).await?.commit_with(vec![invitation, sessions.bind(idle_us)]).await
+    }
+
     /// Lists the names of a link's guests in the order they joined.
     pub async fn list_guest_names(&self, link: &str) -> Result<Vec<String>, StoreError> {
         let found = sql(

@@ -176,10 +176,9 @@ fn build_page(
     if let EvidenceBody::Run(run) = &body {
         referenced.ids(&run.rerun_of.into_iter().chain(run.control_of).collect::<Vec<_>>());
     }
-    let open = state
-        .questions
-        .values()
-        .filter(|question| question.stream == record.stream && question.closed.is_none());
+    let open = state.questions.values().filter(|question| {
+        state.is_asked_in(question, &record.stream) && question.closed.is_none()
+    });
     Some(EvidencePage {
         id,
         stream: context.stream_link(&record.stream),

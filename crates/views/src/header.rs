@@ -4,6 +4,7 @@ use crate::chip::newest_head;
 use crate::context::ViewContext;
 use crate::hypothesis_standing::needs_answer;
 use crate::parts::{Attribution, Person};
+use crate::question_status::find_request;
 use evidence::time::Micros;
 use ledger::access::solo::{is_idle_opener, list_takeable_streams};
 use ledger::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
@@ -84,10 +85,19 @@ pub struct Me {
     pub asks: Vec<StreamKey>,
 }
 
+impl Me {
+    /// Where the viewer can query for a question that is filed in `filed`. For a question that they
+    /// are to answer, a stream of their own will do.
+    pub fn find_query_stream(&self, filed: &StreamKey, is_answerer: bool) -> Option<&StreamKey> {
+        let own = || self.asks.iter().find(|key| is_answerer && self.owns.contains(key));
+        self.asks.iter().find(|key| *key == filed).or_else(own)
+    }
+}
+
 /// Items that need the viewer's attention.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NeedsYou {
-    /// Unseen questions in the viewer's streams.
+    /// Unseen questions that the viewer is to answer.
     pub questions: Vec<QuestionId>,
     /// The viewer's items that depend on a retracted claim.
     pub fallen: Vec<AnyId>,
@@ -195,15 +205,11 @@ pub(super) fn viewer_role(state: &State, viewer: &ActorId) -> Me {
 
 pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
     let state = context.state;
-    let is_mine = |key: &StreamKey| {
-        state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(context.viewer))
-    };
     let unseen = state.questions.values().filter(|question| {
-        let sender = state.dispute(question.id).map_or(&question.asked, |dispute| &dispute.stamp);
-        sender.by != *context.viewer
+        find_request(state, question).by != *context.viewer
             && question.seen.is_none()
             && needs_answer(state, question)
-            && is_mine(&question.stream)
+            && state.find_answerer(question) == Some(context.viewer)
     });
     let is_author = |id: &AnyId| {
         let by = match id {

@@ -4,6 +4,7 @@ use crate::chip::Chips;
 use crate::context::{ReferencedIds, ViewContext};
 use crate::contradiction::{self, ContradictionRow, contradictions};
 use crate::hypothesis_standing::needs_answer;
+use crate::hypothesis_table::{Checker, find_checker};
 use crate::investigation::median;
 use crate::parts::{
     CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count,
@@ -46,6 +47,8 @@ pub struct RefuterRow {
     pub question: QuestionId,
     pub observation: Prose,
     pub stream: StreamLink,
+    /// Who has it. `None` unless it awaits an answer.
+    pub checker: Option<Checker>,
     /// Whether the question still accepts answers.
     pub open: bool,
     /// Checks for the observation, oldest first.
@@ -212,6 +215,7 @@ fn refuter_row(context: &ViewContext<'_>, refuter: &Refuter) -> Option<RefuterRo
         question: question.id,
         observation: Prose(question.text.clone()),
         stream: context.stream_link(&question.stream),
+        checker: context.state.is_open(question).then(|| find_checker(context, question)),
         open: question.closed.is_none(),
         looks: looks.collect(),
     })

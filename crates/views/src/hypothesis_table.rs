@@ -8,13 +8,14 @@ use crate::finding_uses::{OtherFinding, list_other_findings};
 use crate::hypothesis_board::hypothesis_summaries;
 use crate::hypothesis_standing::Standing;
 use crate::parts::count;
-use crate::question_status::describe_answer;
+use crate::question::can_take;
+use crate::question_status::{describe_answer, find_request};
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::model::actor::Names;
 use ledger::model::event::Score;
 use ledger::model::state::{
-    Finding, Hypothesis, Prediction, Question, Refuter, RefuterTest, State,
+    Answer, Finding, Hypothesis, Prediction, Question, Refuter, RefuterTest, State,
 };
 use ledger::rules::steps::rows::list_shown_steps;
 use ledger::rules::{self, HypothesisState, TestResult};
@@ -101,6 +102,8 @@ pub struct Checker {
     /// Such as `Max is checking` or `Waiting for Max (Metrics)`.
     pub text: String,
     pub since: Micros,
+    /// Whether the viewer may take the test, if they can write.
+    pub can_take: bool,
 }
 
 pub fn hypothesis_table(state: &State, names: &Names, viewer: &ActorId) -> HypothesisTable {
@@ -183,7 +186,7 @@ fn add_test(
     let Some(result) = decisive else {
         row.open_tests.push(OpenTest {
             condition,
-            remark: explain_undecided(state, question, test.looks.last().map(judge)),
+            remark: explain_undecided(context, question, test.looks.last().map(judge)),
             checker: state.is_open(question).then(|| find_checker(context, question)),
             accepts_result: question.closed.is_none(),
         });
@@ -220,11 +223,23 @@ fn quote_answer(state: &State, question: &Question, result: &RefuterTest) -> Arg
 }
 
 fn explain_undecided(
-    state: &State,
+    context: &ViewContext<'_>,
     question: &Question,
     last: Option<TestResult>,
 ) -> Option<String> {
+    let state = context.state;
     let closure = question.closed.as_ref().map(|(.., why)| one_line(why, usize::MAX));
+    let quote = |answer: &Answer| {
+        let text = describe_answer(state, answer);
+        if answer.is_statement() {
+            format!(
+                "{text} (stated by {}, without evidence)",
+                context.person(&answer.stamp.by).name
+            )
+        } else {
+            text
+        }
+    };
     let (verdict, reason) = match last {
         None if state.is_withdrawn(question) => ("Withdrawn", closure),
         None => ("Closed without a result", Some(closure?)),
@@ -233,9 +248,7 @@ fn explain_undecided(
             (result.label(), dispute.map(|dispute| one_line(&dispute.text, usize::MAX)))
         }
         Some(result @ TestResult::EvidenceRetracted) => (result.label(), None),
-        Some(result) => {
-            (result.label(), question.answers.last().map(|last| describe_answer(state, last)))
-        }
+        Some(result) => (result.label(), question.answers.last().map(quote)),
     };
     Some(join_reason(verdict, &reason.unwrap_or_default()))
 }
@@ -244,20 +257,19 @@ fn join_reason(verdict: &str, reason: &str) -> String {
     if reason.is_empty() { verdict.to_owned() } else { format!("{verdict}: {reason}") }
 }
 
-/// A dispute returns a test to its stream, so whoever took it before is no longer checking.
-fn find_checker(context: &ViewContext<'_>, question: &Question) -> Checker {
+pub(super) fn find_checker(context: &ViewContext<'_>, question: &Question) -> Checker {
     let state = context.state;
-    let sent = state.dispute(question.id).map_or(&question.asked, |dispute| &dispute.stamp);
-    if let Some(taken) = question.taken.as_ref().filter(|taken| taken.seq > sent.seq) {
-        let text = format!("{} is checking", context.person(&taken.by).name);
-        return Checker { text, since: taken.at };
-    }
+    let name = |person: &ActorId| context.person(person).name;
     let stream = context.stream_link(&question.stream).name;
-    let text = match state.stream(&question.stream).and_then(|found| found.owner.as_ref()) {
-        Some(owner) => format!("Waiting for {} ({stream})", context.person(owner).name),
-        None => format!("Waiting for {stream}, which has no owner"),
+    let taken = state.find_taking(question);
+    let text = match (state.find_personal_answerer(question), state.find_answerer(question)) {
+        (Some(person), _) if taken.is_some() => format!("{} is checking", name(person)),
+        (Some(person), _) => format!("Waiting for {}", name(person)),
+        (None, Some(owner)) => format!("Waiting for {} ({stream})", name(owner)),
+        (None, None) => format!("Waiting for {stream}, which has no owner"),
     };
-    Checker { text, since: sent.at }
+    let since = taken.unwrap_or_else(|| find_request(state, question)).at;
+    Checker { text, since, can_take: can_take(state, question, context.viewer) }
 }
 
 fn add_prediction(context: &ViewContext<'_>, prediction: &Prediction, row: &mut TableRow) {
@@ -300,6 +312,7 @@ fn await_prediction(context: &ViewContext<'_>, prediction: &Prediction) -> OpenT
         checker: Some(Checker {
             text: format!("Waiting for a result from {stream}"),
             since: prediction.sealed.at,
+            can_take: false,
         }),
         accepts_result: true,
     }

@@ -45,6 +45,9 @@ pub struct Message {
     pub details: Vec<String>,
     /// The stream in which the viewer can query for an answer.
     pub stream: Option<StreamKey>,
+    /// Whether the item is a question that the viewer may take.
+    #[serde(default)]
+    pub can_take: bool,
     /// The test whose result the viewer may dispute.
     pub test: Option<QuestionId>,
     /// For the coordinator, if a member asks for a stream, or if the question's stream has no owner.
@@ -219,6 +222,7 @@ impl<'a> Inbox<'a> {
             text: item.map(|id| self.describe_item(id)).unwrap_or_default(),
             details: Vec::new(),
             stream: None,
+            can_take: false,
             test: None,
             vacancy: None,
         }

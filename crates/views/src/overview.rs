@@ -11,6 +11,7 @@ use crate::investigation::{WrittenView, version_view, written_view};
 use crate::item_title::describe_stale_summary;
 use crate::note_feed::{NoteFeed, build_feed};
 use crate::question::{QuestionRow, question_row};
+use crate::work::find_name;
 use ledger::access::team::can_start_solo;
 use ledger::id::{ActorId, HypothesisId, StreamKey};
 use ledger::model::actor::Names;
@@ -72,13 +73,13 @@ pub struct HypothesisDetails {
     pub role: Option<String>,
     /// Whether it is ruled out, superseded or retracted.
     pub is_dismissed: bool,
-    /// The [remark](remark_on_standing) beside its state.
+    /// The [remark](remark_on_standing) beside its state, and who has its next test.
     pub tests: String,
     /// The plain text of a best explanation, if that says more than its title. Otherwise empty.
     pub statement: String,
 }
 
-pub fn describe_hypotheses(state: &State) -> Vec<(HypothesisId, HypothesisDetails)> {
+pub fn describe_hypotheses(state: &State, names: &Names) -> Vec<(HypothesisId, HypothesisDetails)> {
     let explanations = rules::explanations(state);
     let describe = |hypothesis: &Hypothesis| {
         let id = hypothesis.id;
@@ -86,7 +87,7 @@ pub fn describe_hypotheses(state: &State) -> Vec<(HypothesisId, HypothesisDetail
             role: rules::causal_role(state, id).map(CausalRole::label).map(str::to_owned),
             is_dismissed: rules::find_dismissal(state, hypothesis).is_some(),
             standing: Standing::of(state, id),
-            tests: remark_on_standing(state, id),
+            tests: describe_tests(state, names, hypothesis),
             statement: String::new(),
         };
         if explanations.iter().any(|best| best.id == id) {
@@ -95,6 +96,24 @@ pub fn describe_hypotheses(state: &State) -> Vec<(HypothesisId, HypothesisDetail
         (id, details)
     };
     state.list_hypotheses().map(describe).collect()
+}
+
+/// Such as `1 of 2 tests passed. Max is checking the next.` A test that somebody has taken comes
+/// before one that was only put to a person. One that only waits in a stream is not mentioned.
+fn describe_tests(state: &State, names: &Names, hypothesis: &Hypothesis) -> String {
+    let remark = remark_on_standing(state, hypothesis.id);
+    let tests = hypothesis.refuters.iter().filter_map(|test| state.questions.get(&test.question));
+    let mut waiting = tests.filter(|question| needs_answer(state, question));
+    let progress = if let Some(taken) = waiting.clone().find_map(|test| state.find_taking(test)) {
+        let has_result = hypothesis.refuters.iter().any(|test| !test.looks.is_empty());
+        let object = if has_result { " the next" } else { "" };
+        format!("{} is checking{object}.", find_name(names, &taken.by))
+    } else if let Some(request) = waiting.find_map(|test| state.find_assignment(test)) {
+        format!("Waiting for {}.", find_name(names, &request.person))
+    } else {
+        return remark;
+    };
+    format!("{remark}. {progress}")
 }
 
 /// A text that was only copied from the first finding may describe the trigger, and not the cause.

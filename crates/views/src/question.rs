@@ -2,13 +2,14 @@
 
 use crate::chip::Chips;
 use crate::context::{ReferencedIds, ViewContext};
-use crate::parts::{Attribution, EvidenceLine, StreamLink};
+use crate::hypothesis_standing::needs_answer;
+use crate::parts::{Attribution, EvidenceLine, Person, StreamLink};
 use crate::stream::{Chain, chains};
 use evidence::time::Window;
 use ledger::id::{ActorId, FindingId, HypothesisId, QuestionId};
 use ledger::model::actor::Names;
 use ledger::model::event::QuestionEnd;
-use ledger::model::state::{Question, State};
+use ledger::model::state::{Answer, Question, State};
 use ledger::text::Prose;
 use serde::{Deserialize, Serialize};
 
@@ -24,7 +25,15 @@ pub struct QuestionRow {
     /// The pass number, starting at 1; 0 before the first pass.
     pub pass: u32,
     pub asked: Attribution,
-    /// When the stream first viewed it.
+    /// The person whom somebody asked by name.
+    pub assignee: Option<Person>,
+    /// Whether the viewer is to answer it.
+    pub is_mine: bool,
+    /// Whether it waits for an answer, and the viewer may take it if they can write.
+    pub can_take: bool,
+    /// Whether its latest answer is only somebody's word.
+    pub has_statement: bool,
+    /// When it was first viewed by whoever is to answer it.
     pub seen: Option<Attribution>,
     /// Who is working on it.
     pub taken: Option<Attribution>,
@@ -65,6 +74,8 @@ pub struct AnswerView {
     /// Empty if the answer is a finding.
     pub text: Prose,
     pub evidence: Vec<EvidenceLine>,
+    /// Whether it is only its author's word.
+    pub is_statement: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,6 +109,7 @@ pub fn question_page(
                 .iter()
                 .filter_map(|evidence| context.evidence_line(*evidence, None))
                 .collect(),
+            is_statement: answer.is_statement(),
         })
         .collect();
     let mut referenced = ReferencedIds::default();
@@ -118,7 +130,16 @@ pub fn question_page(
     Some(QuestionPage { row, answers, chain, chips: context.chips(&referenced) })
 }
 
+/// Whether the question waits for an answer, is not taken, and was not put to somebody else by name.
+pub(super) fn can_take(state: &State, question: &Question, viewer: &ActorId) -> bool {
+    needs_answer(state, question)
+        && state.find_taking(question).is_none()
+        && state.find_personal_answerer(question).is_none_or(|person| person == viewer)
+}
+
 pub(super) fn question_row(context: &ViewContext<'_>, question: &Question) -> QuestionRow {
+    let taken = context.state.find_taking(question);
+    let request = context.state.find_assignment(question).filter(|found| !found.is_taken());
     let state = match (
         &question.closed,
         question.answers.last().filter(|_| !context.state.is_open(question)),
@@ -127,7 +148,7 @@ pub(super) fn question_row(context: &ViewContext<'_>, question: &Question) -> Qu
             QuestionState::Closed { how: *how, why: why.clone(), by: context.attribution(stamp) }
         }
         (None, Some(answer)) => QuestionState::Answered { finding: answer.finding },
-        (None, None) if question.taken.is_some() => QuestionState::Taken,
+        (None, None) if taken.is_some() => QuestionState::Taken,
         (None, None) if question.seen.is_some() => QuestionState::Seen,
         (None, None) => QuestionState::Unseen,
     };
@@ -140,8 +161,12 @@ pub(super) fn question_row(context: &ViewContext<'_>, question: &Question) -> Qu
         metric: question.metric.clone(),
         pass: question.pass,
         asked: context.attribution(&question.asked),
+        assignee: request.map(|request| context.person(&request.person)),
+        is_mine: context.state.find_answerer(question) == Some(context.viewer),
+        can_take: can_take(context.state, question, context.viewer),
+        has_statement: question.answers.last().is_some_and(Answer::is_statement),
         seen: question.seen.as_ref().map(|stamp| context.attribution(stamp)),
-        taken: question.taken.as_ref().map(|stamp| context.attribution(stamp)),
+        taken: taken.map(|stamp| context.attribution(stamp)),
         refutes: question.refutes,
         expected: question.expected.iter().map(|(id, answer)| (*id, answer.clone())).collect(),
         state,

@@ -9,7 +9,7 @@ use crate::item_title::quote_title;
 use ledger::id::{HypothesisId, QuestionId};
 use ledger::model::actor::Names;
 use ledger::model::event::Observed;
-use ledger::model::state::{Answer, Hypothesis, Question, RefuterTest, State};
+use ledger::model::state::{Answer, Hypothesis, Question, RefuterTest, Stamp, State};
 use ledger::rules::{CausalRole, HypothesisState, TestResult, causal_role, state_of, test_result};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
@@ -73,6 +73,9 @@ pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<
         _ => StatusKind::Inconclusive,
     };
     let mut details = Vec::new();
+    if question.answers.last().is_some_and(Answer::is_statement) {
+        details.push("The answer is a statement, without evidence.".to_owned());
+    }
     if kind == StatusKind::Stands && state_of(state, hypothesis) == HypothesisState::Refuted {
         details.push("Other evidence rules this hypothesis out.".to_owned());
     }
@@ -135,6 +138,13 @@ pub(super) fn describe_answer(state: &State, answer: &Answer) -> String {
         return format!("See {}.", evidence.join(", "));
     }
     one_line(&answer.text, usize::MAX)
+}
+
+/// The event that last sent the question to whoever has it: its asking, assignment or dispute.
+pub(super) fn find_request<'a>(state: &'a State, question: &'a Question) -> &'a Stamp {
+    let assigned = state.find_assignment(question).map(|assignment| &assignment.stamp);
+    let disputed = state.dispute(question.id).map(|dispute| &dispute.stamp);
+    assigned.into_iter().chain(disputed).max_by_key(|stamp| stamp.seq).unwrap_or(&question.asked)
 }
 
 /// The hypothesis that a question tests, and the results so far, oldest first.

@@ -189,10 +189,9 @@ pub(crate) fn paginate_stream(
 
 pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamCard {
     let state = context.state;
-    let open = state
-        .questions
-        .values()
-        .filter(|question| question.stream == stream.key && needs_answer(state, question));
+    let open = state.questions.values().filter(|question| {
+        state.is_asked_in(question, &stream.key) && needs_answer(state, question)
+    });
     let pending =
         state.evidence.values().filter(|record| record.stream == stream.key).filter_map(|record| {
             let run = record.run().filter(|run| run.progress == Progress::Pending)?;

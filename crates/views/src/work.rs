@@ -1,10 +1,12 @@
 //! Who is doing what.
 //!
-//! An approved action that is not done belongs to its assignee, and an open question to the owner
-//! of its stream. For example, if Ben is to roll back and owns the stream that Q-2 was put to,
-//! and Q-3 was put to a stream without an owner, the list is Ben; Unassigned: Q-3.
+//! An approved action that is not done belongs to its assignee, and so does an open question. A
+//! question without one belongs to the owner of its stream. For example, if Ben is to roll back
+//! and owns the stream that Q-2 was put to, and Q-3 was put to a stream without an owner, the list is
+//! Ben; Unassigned: Q-3.
 
 use crate::hypothesis_standing::needs_answer;
+use crate::question_status::find_request;
 use evidence::time::Micros;
 use ledger::id::{ActionId, ActorId, AnyId};
 use ledger::model::actor::Names;
@@ -88,18 +90,14 @@ pub fn list_work(state: &State, names: &Names) -> Vec<Work> {
         add_task(&mut rows, names, assignment.map(|assignment| assignment.person), task);
     }
     for question in state.questions.values().filter(|question| needs_answer(state, question)) {
-        let owner = state.stream(&question.stream).and_then(|stream| stream.owner.clone());
-        let taken_by = question.taken.as_ref().map(|stamp| stamp.by.clone());
-        // Anyone may take a question of a stream without an owner.
-        let person = owner.or(taken_by.clone().filter(|person| state.members.contains_key(person)));
-        let asked = state.dispute(question.id).map_or(&question.asked, |dispute| &dispute.stamp);
+        let taken = state.find_taking(question);
         let task = Task {
             id: question.id.into(),
             text: one_line(&question.text, usize::MAX),
-            is_taken: taken_by.is_some() && taken_by == person,
-            since: question.taken.as_ref().unwrap_or(asked).at,
+            is_taken: taken.is_some(),
+            since: taken.unwrap_or_else(|| find_request(state, question)).at,
         };
-        add_task(&mut rows, names, person, task);
+        add_task(&mut rows, names, state.find_answerer(question).cloned(), task);
     }
     rows.sort_by_key(|row| row.person.is_none());
     rows
@@ -116,7 +114,7 @@ fn add_task(rows: &mut Vec<Work>, names: &Names, person: Option<ActorId>, task: 
 }
 
 /// A guest chose their own name, so it is marked as it is in the inbox.
-fn find_name(names: &Names, id: &ActorId) -> String {
+pub(super) fn find_name(names: &Names, id: &ActorId) -> String {
     match names.0.get(id) {
         Some(known) if known.by_link && !known.agent => format!("{} (guest)", known.name),
         Some(known) => known.name.clone(),

@@ -1,4 +1,4 @@
-//! Questions to streams.
+//! Questions to streams and people.
 
 use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
@@ -9,11 +9,13 @@ use service_types::error::ApiError;
 #[cfg(feature = "ssr")]
 use crate::api::answer::Answer;
 #[cfg(feature = "ssr")]
+use crate::api::recipient::{Recipient, parse_person};
+#[cfg(feature = "ssr")]
 use crate::api::request::{execute, incident_times, non_blank, parse_optional_window};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, QuestionCommand};
 
-/// Sends a question to a stream.
+/// Sends a question to the stream or the person that `stream` names.
 #[server(prefix = "/rpc", endpoint = "ask-question")]
 pub async fn ask_question(
     slug: Slug,
@@ -26,21 +28,18 @@ pub async fn ask_question(
     #[server(default)] metric: String,
 ) -> Result<CommandResult, ApiError> {
     let window = parse_optional_window(&from, &to, &incident_times(&slug).await?)?;
-    execute(
-        slug,
-        command_id,
-        Command::Question(QuestionCommand::Ask {
-            stream,
-            text,
-            window,
-            component: non_blank(component),
-            metric: non_blank(metric),
-        }),
-    )
-    .await
+    let recipient = Recipient::read(&slug, stream).await?;
+    let ask = Command::Question(QuestionCommand::Ask {
+        stream: recipient.stream.clone(),
+        text,
+        window,
+        component: non_blank(component),
+        metric: non_blank(metric),
+    });
+    execute(slug, command_id, recipient.address(ask)).await
 }
 
-/// Records that the stream's owner has seen the question.
+/// Records that whoever is to answer the question has seen it.
 #[server(prefix = "/rpc", endpoint = "see-question")]
 pub async fn see_question(
     slug: Slug,
@@ -60,7 +59,7 @@ pub async fn take_question(
     execute(slug, command_id, Command::Question(QuestionCommand::Take { question })).await
 }
 
-/// Sends a question to another stream.
+/// Sends a question to the other stream or person that `stream` names.
 #[server(prefix = "/rpc", endpoint = "reassign-question")]
 pub async fn reassign_question(
     slug: Slug,
@@ -68,11 +67,19 @@ pub async fn reassign_question(
     question: QuestionId,
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Question(QuestionCommand::Reassign { question, stream }))
-        .await
+    let state = crate::api::load_snapshot(&slug, None).await?.state;
+    let is_returned = state.questions.get(&question).is_some_and(|asked| asked.stream == stream);
+    drop(state);
+    let assignee = parse_person(&stream);
+    let command = if assignee.is_some() || is_returned {
+        QuestionCommand::Assign { question, assignee }
+    } else {
+        QuestionCommand::Reassign { question, stream }
+    };
+    execute(slug, command_id, Command::Question(command)).await
 }
 
-/// Answers a question with evidence or a finding.
+/// Answers a question with evidence, with a finding or in words.
 #[server(prefix = "/rpc", endpoint = "answer-question")]
 pub async fn answer_question(
     slug: Slug,

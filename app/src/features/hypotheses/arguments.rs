@@ -2,6 +2,7 @@
 
 use super::related::render_contradictions;
 use crate::features::findings::list::list_row_actions;
+use crate::features::questions::forms::render_take_button;
 use crate::layout::claims::render_origin;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::chip_list;
@@ -103,13 +104,16 @@ pub(crate) fn render_open_test(test: OpenTest, chips: Signal<Chips>, can_write: 
     let item = condition.id.to_string();
     let answer = (can_write && accepts_result)
         .then(|| dialog_button("Record result", "link", dialog, &[("item", &item)]));
+    let take = (can_write && checker.as_ref().is_some_and(|checker| checker.can_take))
+        .then(|| render_take_button(condition.id, "link"));
     let checker = checker.map(|checker| {
         view! { <p class="meta">{checker.text} ", since " {short_time(checker.since)}</p> }
     });
     view! {
         <div>
             {render_condition(condition, "condition", chips)}
-            {remark.map(|remark| view! { <p class="meta">{remark}</p> })} {checker} {answer}
+            {remark.map(|remark| view! { <p class="meta">{remark}</p> })} {checker}
+            <div class="cluster">{take} {answer}</div>
         </div>
     }
     .into_any()

@@ -87,7 +87,7 @@ fn propose(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("New hypothesis", form)
 }
 
-/// The streams that can check a test. Nobody can query the stream of alerts.
+/// The streams and people that can check a test. Nobody can query the stream of alerts.
 fn list_testers(request: &DialogRequest<'_>) -> Vec<(String, String)> {
     let mut streams = list_recipients(request);
     streams.retain(|(key, _)| key != WEBHOOK_STREAM);

@@ -2,6 +2,7 @@
 
 use super::related::{render_contradictions, render_predictions};
 use crate::features::findings::list::render_row_menu;
+use crate::features::questions::forms::render_take_button;
 use crate::layout::claims::render_origin;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::{chip_list, id_chip};
@@ -11,7 +12,6 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
-use crate::ui::stream_context::StreamContext;
 use ledger::id::{AnyId, FindingId};
 use ledger::rules::{TestOutcome, TestResult};
 use ledger::text::Prose;
@@ -124,24 +124,19 @@ fn render_pending(
 ) -> AnyView {
     let (label, text) = if test.open && card.status.is_eliminated() {
         (status(Tone::Neutral, Icon::None, "Not needed"), String::new())
-    } else if test.open && !test.looks.is_empty() {
-        (
-            status(Tone::Unknown, Icon::Clock, "Pending"),
-            format!("Sent back to {}.", test.stream.name),
-        )
     } else if test.open {
-        let context = use_context::<StreamContext>();
-        let is_mine =
-            context.is_some_and(|context| context.me.read().owns.contains(&test.stream.key));
-        let sent = format!("Not answered yet. Sent to {}.", test.stream.name);
-        (status(Tone::Unknown, Icon::Clock, "Pending"), if is_mine { String::new() } else { sent })
+        let checker = test.checker.as_ref().map(|checker| format!("{}.", checker.text));
+        (status(Tone::Unknown, Icon::Clock, "Pending"), checker.unwrap_or_default())
     } else {
         (status(Tone::Neutral, Icon::None, "Closed"), "Closed without a result.".to_owned())
     };
     let answer = (can_write && test.open).then(|| {
         dialog_button("Record result", "link", "answer", &[("item", &test.question.to_string())])
     });
-    view! { <li>{label} <div>{text} {render_condition(test, chips)}</div> {answer}</li> }.into_any()
+    let take = (can_write && test.checker.as_ref().is_some_and(|checker| checker.can_take))
+        .then(|| render_take_button(test.question.into(), "link"));
+    view! { <li>{label} <div>{text} {render_condition(test, chips)} {take}</div> {answer}</li> }
+        .into_any()
 }
 
 fn render_result(

@@ -70,6 +70,9 @@ pub fn render_question_page(page: QuestionPage, context: StreamContext) -> AnyVi
 fn render_properties(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
     let state = match (&row.state, &row.taken) {
         (QuestionState::Closed { how, .. }, _) => format!("Closed: {}", resolution_label(*how)),
+        (QuestionState::Answered { .. }, _) if row.has_statement => {
+            "Answered without evidence".to_owned()
+        }
         (QuestionState::Answered { .. }, _) => "Answered".to_owned(),
         (_, Some(taken)) => format!("In progress ({})", taken.by.name),
         (QuestionState::Unseen, None) => "New".to_owned(),
@@ -87,6 +90,7 @@ fn render_properties(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
     if let Some(id) = row.refutes {
         list.add_view("Tests", named_item(id, chips));
     }
+    list.add("Asked of", row.assignee.as_ref().map_or("", |person| person.name.as_str()));
     list.add_view("Stream", stream_link(&row.stream));
     list.add_view("Asked by", (row.asked.by.name.clone(), ", ", short_time(row.asked.at)));
     list.add("Time range", row.window.map(|window| window.text()).unwrap_or_default());
@@ -119,10 +123,15 @@ fn render_answer(
     answer: AnswerView,
     chips: Signal<Chips>,
 ) -> AnyView {
-    let AnswerView { by, finding, text, evidence } = answer;
+    let AnswerView { by, finding, text, evidence, is_statement } = answer;
+    let author = if is_statement {
+        format!("Stated by {}, without evidence", by.by.name)
+    } else {
+        by.by.name
+    };
     let content = view! {
         {verdict}
-        <p class="meta">{by.by.name} ", " {short_time(by.at)}</p>
+        <p class="meta">{author} ", " {short_time(by.at)}</p>
         {(!text.0.is_empty()).then(|| checked_prose(text, &[question.into()], chips))}
         {finding.map(|id| render_item_list(&[id.into()], chips))}
         {(!evidence.is_empty()).then(|| render_evidence_list(question, evidence, chips))}

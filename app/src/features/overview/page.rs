@@ -66,7 +66,7 @@ fn render_overview(page: PageContext, data: OverviewData) -> AnyView {
         (incident.views.reversals)(&incident.state, &incident.names, viewer, limit)
     });
     let details = live_view(hypothesis_details, |incident| {
-        Some((incident.views.hypothesis_details)(&incident.state))
+        Some((incident.views.hypothesis_details)(&incident.state, &incident.names))
     });
     let work =
         live_view(work, |incident| Some((incident.views.work)(&incident.state, &incident.names)));

@@ -82,9 +82,9 @@ fn assign_stream(request: &DialogRequest<'_>) -> Option<Dialog> {
         streams.iter().map(|one| (one.key.clone(), describe_stream(request, one))).collect();
     let loss = find_stream_to_give_up(request.state, &id)
         .map(|left| format!("An agent has one stream, so it gives up {}.", left.name));
-    let form = render_owner_form(request.page, move |barred| {
+    let form = render_owner_form(request.page, move |eligibility| {
         let options: Vec<_> = (choices.iter())
-            .filter(|(stream, _)| barred.permits(stream, &id))
+            .filter(|(stream, _)| eligibility.permits(stream, &id))
             .map(|(stream, label)| (stream.0.clone(), label.clone()))
             .collect();
         if options.is_empty() {
@@ -166,8 +166,8 @@ fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
         solo.map(|incident| &incident.coordinator),
         &list_investigators(request, Some(&id)),
     );
-    let form = render_owner_form(request.page, move |barred| {
-        let (field, owners) = (hidden("member", &id), render_owner_fields(&choices, &barred));
+    let form = render_owner_form(request.page, move |eligibility| {
+        let (field, owners) = (hidden("member", &id), render_owner_fields(&choices, &eligibility));
         let action = Submission::to::<RemoveMemberWithStreams>();
         view! {
             <DialogForm action name="remove-member" submit="Remove" danger=true>

@@ -1,15 +1,15 @@
 //! Changing the coordinator and ending solo mode. Both ask who gets the streams that the
-//! coordinator can no longer query.
+//! coordinator can no longer query. A handover to a guest also asks whether to extend their access.
 
 use super::dialogs::name_of;
 use super::owners::{OwnerChoice, list_investigators, propose_owners, render_owner_fields};
-use crate::api::team::{BarredOwners, EndSoloWithStreams, HandOverWithStreams};
+use crate::api::team::{Eligibility, EndSoloWithStreams, HandOverWithStreams};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::SelectField;
 use crate::ui::icon::Icon;
 use crate::ui::owner_form::render_owner_form;
 use crate::ui::reactive::For;
-use crate::ui::status::empty_state;
+use crate::ui::status::{Tone, empty_state, notice};
 use crate::ui::submission::Submission;
 use ledger::access::solo::is_idle_opener;
 use ledger::access::team::streams_to_release;
@@ -17,6 +17,7 @@ use ledger::id::ActorId;
 use ledger::model::event::Role;
 use ledger::model::state::{Incident, Stream};
 use leptos::prelude::*;
+use service_types::records::GuestAccess;
 use std::collections::BTreeMap;
 
 pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -47,9 +48,9 @@ pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
     let plans: BTreeMap<String, Handover> =
         options.iter().map(|(id, _)| (id.clone(), plan(id))).collect();
     let page = request.page;
-    let form = render_owner_form(page, move |barred| {
+    let form = render_owner_form(page, move |eligibility| {
         let (plans, options, value) = (plans.clone(), options.clone(), value.clone());
-        let render = move |id: String| plans.get(&id).map(|plan| plan.render(&barred));
+        let render = move |id: String| plans.get(&id).map(|plan| plan.render(&eligibility));
         let brief = page.path("brief");
         let action = Submission::to::<HandOverWithStreams>();
         view! {
@@ -69,15 +70,49 @@ pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
 /// What a handover to one person changes.
 #[derive(Clone)]
 struct Handover {
+    successor: ActorId,
+    name: String,
     effect: String,
     owners: Vec<OwnerChoice>,
 }
 
 impl Handover {
-    fn render(&self, barred: &BarredOwners) -> AnyView {
-        let (effect, owners) = (self.effect.clone(), render_owner_fields(&self.owners, barred));
-        view! { <p>{effect}</p> {owners} }.into_any()
+    fn render(&self, eligibility: &Eligibility) -> AnyView {
+        let (effect, owners) =
+            (self.effect.clone(), render_owner_fields(&self.owners, eligibility));
+        let guest = eligibility.guests.get(&self.successor);
+        let access = guest.map(|access| render_guest_access(&self.name, access));
+        view! { <p>{effect}</p> {access} {owners} }.into_any()
     }
+}
+
+/// Says when a guest would be locked out, and offers the later times that the viewer can grant.
+fn render_guest_access(name: &str, access: &GuestAccess) -> AnyView {
+    let Some(ends) = access.ends else {
+        let text = format!("The access of {name} has ended. Send them a new invite link first.");
+        return notice(Tone::Danger, text);
+    };
+    let warning = format!("The access of {name} ends on {} UTC.", ends.short());
+    if access.extensions.is_empty() {
+        return notice(Tone::Warning, format!("{warning} You cannot extend it any further."));
+    }
+    let later = (access.extensions.iter())
+        .map(|until| (until.0.to_string(), format!("Until {} UTC", until.short())));
+    let options: Vec<_> =
+        std::iter::once((String::new(), "Do not extend".to_owned())).chain(later).collect();
+    let reach = match access.companions.as_slice() {
+        [] => "An extension also applies to their invite link.".to_owned(),
+        others => format!(
+            "An extension also applies to their invite link, and so to {}.",
+            others.join(", ")
+        ),
+    };
+    view! {
+        {notice(Tone::Warning, warning)}
+        <SelectField name="access_until" label="Extend their access" options/>
+        <p class="meta">{reach}</p>
+    }
+    .into_any()
 }
 
 /// By default the two swap: the outgoing coordinator gets the successor's streams.
@@ -98,6 +133,8 @@ fn plan_handover(
     };
     let investigators = list_investigators(request, Some(successor));
     Handover {
+        successor: successor.clone(),
+        name: incoming,
         effect: format!("{outgoing} becomes an investigator. {consequence}"),
         owners: propose_owners(request, &streams, Some(&incident.coordinator), &investigators),
     }
@@ -109,8 +146,8 @@ pub(super) fn end_solo(request: &DialogRequest<'_>) -> Dialog {
     streams.retain(|stream| stream.source.is_some() && stream.owner.as_ref() == coordinator);
     let investigators = list_investigators(request, None);
     let choices = propose_owners(request, &streams, None, &investigators);
-    let form = render_owner_form(request.page, move |barred| {
-        let fields = render_owner_fields(&choices, &barred);
+    let form = render_owner_form(request.page, move |eligibility| {
+        let fields = render_owner_fields(&choices, &eligibility);
         let action = Submission::to::<EndSoloWithStreams>();
         view! {
             <DialogForm action name="end-solo" submit="End solo mode">

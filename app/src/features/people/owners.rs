@@ -1,7 +1,7 @@
 //! Asks who gets each stream that a member gives up.
 
 use super::dialogs::name_of;
-use crate::api::team::BarredOwners;
+use crate::api::team::Eligibility;
 use crate::format::count;
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{render_options, with_label};
@@ -66,6 +66,7 @@ pub(super) fn count_open_questions(request: &DialogRequest<'_>, stream: &Stream)
     let questions = request.state.questions.values();
     questions
         .filter(|asked| asked.stream == stream.key && needs_answer(request.state, asked))
+        .filter(|asked| request.state.find_assignment(asked).is_none())
         .count()
 }
 
@@ -79,17 +80,17 @@ fn describe_questions(request: &DialogRequest<'_>, stream: &Stream) -> String {
 }
 
 /// If the proposed owner is barred, nobody is selected.
-pub(super) fn render_owner_fields(choices: &[OwnerChoice], barred: &BarredOwners) -> AnyView {
+pub(super) fn render_owner_fields(choices: &[OwnerChoice], eligibility: &Eligibility) -> AnyView {
     let render = |choice: &OwnerChoice| {
         let OwnerChoice { stream, label, hint, candidates, proposed } = choice;
         let value = |owner: Option<&ActorId>| {
             format!("{stream}:{}", owner.map_or("", |owner| owner.0.as_str()))
         };
         let options = (candidates.iter())
-            .filter(|(member, _)| barred.permits(stream, member))
+            .filter(|(member, _)| eligibility.permits(stream, member))
             .map(|(member, name)| (value(Some(member)), name.clone()))
             .chain([(value(None), "Nobody, until someone takes it".to_owned())]);
-        let proposed = proposed.as_ref().filter(|member| barred.permits(stream, member));
+        let proposed = proposed.as_ref().filter(|member| eligibility.permits(stream, member));
         let options = render_options(options.collect(), &value(proposed));
         let select = view! { <select class="input" name="owners[]">{options}</select> };
         with_label(label.clone(), hint.clone(), select.into_any())

@@ -31,9 +31,9 @@ fn offer_takeover(request: &DialogRequest<'_>, coordinator: &str) -> Dialog {
         "{coordinator} coordinates only as the owner of the alert token, and will be told that you \
          took over."
     );
-    let form = render_owner_form(request.page, move |barred| {
+    let form = render_owner_form(request.page, move |eligibility| {
         let (successor, reason) = (hidden("to", &me), reason.clone());
-        let owners = render_owner_fields(&choices, &barred);
+        let owners = render_owner_fields(&choices, &eligibility);
         let action = Submission::to::<HandOverWithStreams>();
         view! {
             <DialogForm action name="take-over" submit="Take over">

@@ -2,6 +2,7 @@
 
 use super::row::{render_status, resolution_label};
 use crate::api::hypotheses::{AnnotateItem, LookFor};
+use crate::api::recipient::format_person;
 use crate::api::write::{AnswerQuestion, AskQuestion, CloseQuestion, ReassignQuestion};
 use crate::features::findings::test_result::render_test_result;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
@@ -11,8 +12,9 @@ use crate::ui::numbers::number_hints;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
+use ledger::access::solo::is_idle_opener;
 use ledger::id::QuestionId;
-use ledger::model::event::QuestionEnd;
+use ledger::model::event::{QuestionEnd, Role};
 use ledger::model::state::Question;
 use ledger::text::one_line;
 use leptos::prelude::*;
@@ -31,8 +33,28 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     Some(build(request, request.state.questions.get(&id)?))
 }
 
-/// The streams as options, each with who would get a question: `Metrics (Max)`, `Logs (no owner)`.
+/// The streams and then the people, as options. Empty without a stream in which to file a question.
 pub(crate) fn list_recipients(request: &DialogRequest<'_>) -> Vec<(String, String)> {
+    let streams = list_streams(request);
+    if streams.is_empty() { streams } else { [streams, list_people(request)].concat() }
+}
+
+/// The people who can answer, by name. An agent is asked through its stream.
+fn list_people(request: &DialogRequest<'_>) -> Vec<(String, String)> {
+    let mut choices = Vec::new();
+    for (id, member) in &request.state.members {
+        let Some(known) = request.names.0.get(id) else { continue };
+        if member.role != Role::Reader && !known.agent && !is_idle_opener(request.state, id) {
+            let suffix = if known.by_link { " (guest)" } else { "" };
+            choices.push((format_person(id), format!("{}{suffix}", known.name)));
+        }
+    }
+    choices.sort_by(|(_, first), (_, second)| first.cmp(second));
+    choices
+}
+
+/// Each stream with who would get a question: `Metrics (Max)`, `Logs (no owner)`.
+fn list_streams(request: &DialogRequest<'_>) -> Vec<(String, String)> {
     let mut choices = Vec::new();
     for stream in &request.state.streams {
         let owner = match &stream.owner {
@@ -48,7 +70,12 @@ fn ask(request: &DialogRequest<'_>) -> AnyView {
     let options = list_recipients(request);
     if options.is_empty() {
         let add = dialog_button("Add stream", "button", "add-stream", &[]);
-        return empty_state(Icon::Ask, "No streams yet", "Questions go to a stream.", Some(add));
+        return empty_state(
+            Icon::Ask,
+            "No streams yet",
+            "Questions are filed in a stream.",
+            Some(add),
+        );
     }
     let [text, stream, from, to] = ["text", "stream", "from", "to"]
         .map(|name| request.param(name).unwrap_or_default().to_owned());
@@ -56,7 +83,7 @@ fn ask(request: &DialogRequest<'_>) -> AnyView {
     view! {
         <DialogForm action={Submission::to::<AskQuestion>()} name="ask" submit="Ask">
             <TextAreaField name="text" label="Question" value=text required=true/>
-            <SelectField name="stream" label="Stream" options value=stream/>
+            <SelectField name="stream" label="Send to" options value=stream/>
             <details open=has_range>
                 <summary class="meta">"Time range, component and metric"</summary>
                 <div class="tiles">
@@ -100,15 +127,19 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
         .map(str::to_owned)
         .or(latest.map(|record| record.id.to_string()))
         .unwrap_or_default();
-    let label =
-        if is_test { "Evidence (required unless inconclusive)" } else { "Finding or evidence" };
+    let label = if is_test {
+        "Evidence (without it, the test is inconclusive)"
+    } else {
+        "Finding or evidence (optional)"
+    };
+    let hint = "Without evidence, it is saved as your statement. Leave it empty to use the words of a chosen finding.";
     let form = view! {
         <DialogForm action name=format!("answer-{id}") submit="Answer">
             {subject}
             {status}
             {verdict}
             <ItemPicker name="evidence" label kinds="EF" value/>
-            <TextAreaField name="text" label="Answer" hint="Leave it empty to use the words of a chosen finding." rows=2/>
+            <TextAreaField name="text" label="Answer" hint rows=2/>
             {number_hints()}
         </DialogForm>
     };
@@ -119,13 +150,19 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
 
 fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     let (id, subject) = (question.id, render_subject(question));
-    let mut options = list_recipients(request);
-    options.retain(|(key, _)| *key != question.stream.0);
+    let holder = request.state.find_personal_answerer(question).map(format_person);
+    let current = holder.as_ref().unwrap_or(&question.stream.0);
+    // Only the coordinator moves a question to another stream. Others can return it to its own.
+    let coordinates = untrack(|| request.page.can_decide());
+    let mut options = list_streams(request);
+    options.retain(|(key, _)| coordinates || *key == question.stream.0);
+    options.extend(list_people(request));
+    options.retain(|(value, _)| value != current);
     let action = Submission::to::<ReassignQuestion>();
     let form = view! {
         <DialogForm action name=format!("reassign-{id}") submit="Reassign">
             {subject}
-            <SelectField name="stream" label="Stream" options/>
+            <SelectField name="stream" label="Send to" options/>
         </DialogForm>
     };
     Dialog::new("Reassign the question", form)

@@ -61,15 +61,14 @@ pub(crate) fn QuestionList(
     }
 }
 
-/// Records, once per question, that the stream's owner has it on screen.
+/// Records, once per question, that whoever is to answer has it on screen.
 pub(crate) fn mark_as_seen(page: PageContext, open: Signal<Vec<QuestionRow>>) {
     let see = Submission::to::<SeeQuestion>();
     let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
     effect(move |sent: Option<Vec<QuestionId>>| {
         let mut sent = sent.unwrap_or_default();
         for row in open.get().into_iter().filter(|row| row.state == QuestionState::Unseen) {
-            let owns = page.can_write() && page.header.read().me.owns.contains(&row.stream.key);
-            if owns && !document().hidden() && !sent.contains(&row.id) {
+            if page.can_write() && row.is_mine && !document().hidden() && !sent.contains(&row.id) {
                 sent.push(row.id);
                 let command = command_id(&seed, &format!("see-{}", row.id), 0);
                 see.send(&[

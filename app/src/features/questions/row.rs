@@ -1,6 +1,7 @@
 //! A question in a list.
 
-use super::forms::{list_actions, render_query_link};
+use super::forms::{list_actions, render_query_link, render_take_button};
+use crate::features::note::composer::can_add;
 use crate::layout::navigation::use_question_status;
 use crate::ui::chip::{chip_list, id_chip, named_item};
 use crate::ui::icon::Icon;
@@ -41,6 +42,12 @@ pub(crate) fn render_question_content(
 ) -> AnyView {
     let actions = page.map(|page| menu("Actions for this question", list_actions(page, &row)));
     let query = page.and_then(|page| render_query_link(page, &row, "link"));
+    let take = (row.can_take && page.is_some_and(can_add))
+        .then(|| render_take_button(row.id.into(), "link"));
+    let recipient = match &row.assignee {
+        Some(person) => format!("Asked of {}, ", person.name),
+        None => format!("Asked in {}, ", row.stream.name),
+    };
     let find_status = use_question_status(row.id);
     let verdict = move || find_status().map(render_status);
     let progress = {
@@ -62,13 +69,14 @@ pub(crate) fn render_question_content(
         <div class="grow">
             {verdict}
             <p class="question-text">{prefix} <InlineProse text=row.text chips/></p>
-            <p class="cluster meta">
-                <span>"Asked in " {row.stream.name} ", " {time_ago(row.asked.at)}</span>
+            <div class="cluster meta">
+                <span>{recipient} {time_ago(row.asked.at)}</span>
                 {tests}
                 {progress}
+                {take}
                 {query}
                 {id_chip(row.id)}
-            </p>
+            </div>
         </div>
         {actions}
     }
@@ -100,6 +108,10 @@ fn reads_as_fact(row: &QuestionRow) -> bool {
 
 fn render_progress(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
     match &row.state {
+        // Only a stream's page marks a question as seen, and an assignee may have no stream.
+        QuestionState::Unseen | QuestionState::Seen if row.assignee.is_some() => {
+            "Not taken yet".into_any()
+        }
         QuestionState::Unseen => {
             let (clock, deadline) = (use_clock(), row.asked.at.plus_secs(UNREAD_WARNING_SECS));
             let is_overdue = Memo::new(move |_| clock.get() > deadline);
@@ -110,8 +122,11 @@ fn render_progress(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
         QuestionState::Taken => row
             .taken
             .as_ref()
-            .map(|taken| status(Tone::Info, Icon::Person, &taken.by.name))
+            .map(|taken| status(Tone::Info, Icon::Person, &format!("{} is on it", taken.by.name)))
             .into_any(),
+        QuestionState::Answered { .. } if row.has_statement => {
+            status(Tone::Neutral, Icon::Person, "Answered without evidence")
+        }
         QuestionState::Answered { finding } => {
             (status(Tone::Success, Icon::Ok, "Answered"), chip_list(*finding, chips)).into_any()
         }

@@ -59,9 +59,9 @@ fn assign(request: &DialogRequest<'_>, stream: &Stream) -> Dialog {
         })
         .collect();
     let key = stream.key.clone();
-    let form = render_owner_form(page, move |barred| {
+    let form = render_owner_form(page, move |eligibility| {
         let options: Vec<_> = (candidates.iter())
-            .filter(|(member, _)| barred.permits(&key, member))
+            .filter(|(member, _)| eligibility.permits(&key, member))
             .map(|(member, label)| (member.0.clone(), label.clone()))
             .chain([(String::new(), "Unassigned".to_owned())])
             .collect();

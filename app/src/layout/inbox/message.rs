@@ -2,6 +2,7 @@
 
 use crate::api::write::{DeclineStreamRequest, OwnStream};
 use crate::features::actions::controls::render_action_controls;
+use crate::features::questions::forms::render_take_button;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
@@ -67,6 +68,9 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
             let url = dialog_url("assign-stream", &[("stream", &stream.0)]);
             controls.push(render_link("Choose an owner", url));
         }
+    }
+    if let Some(question) = message.item.filter(|_| message.can_take) {
+        controls.push(render_take_button(question, "button"));
     }
     if let Some(stream) = &message.stream {
         controls.push(render_link("Run a query", page.path(&format!("s/{stream}?q={id}"))));

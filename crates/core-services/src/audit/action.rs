@@ -40,6 +40,7 @@ actions! {
     TokenCreated: "token.created", "Token created";
     TokenRevoked: "token.revoked", "Token revoked";
     LinkCreated: "link.created", "Invite link created";
+    LinkExtended: "link.extended", "Invite link extended";
     LinkRevoked: "link.revoked", "Invite link revoked";
     RoleChanged: "incident.role_changed", "Incident role changed";
     VisibilityChanged: "incident.visibility_changed", "Visibility changed";

@@ -1,7 +1,7 @@
 //! The lifetime of join links. A link is active until it expires, is revoked, or its issuer loses
 //! access.
 
-use super::{Auth, AuthError, token};
+use super::{Auth, AuthError, IDLE_TIMEOUT_US, token};
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId};
 use store::links::LinkRow;
@@ -41,6 +41,25 @@ impl Auth {
             }
         }
         Ok(active)
+    }
+
+    /// The link by which a guest joined, with its effective expiry, which may have passed. `None` for
+    /// anybody but a guest.
+    pub(crate) async fn find_link_of(&self, guest: &ActorId) -> Result<Option<LinkRow>, AuthError> {
+        let Some(guest) = self.people.find_guest(guest).await? else { return Ok(None) };
+        let Some(link) = self.people.find_link(&guest.link).await? else { return Ok(None) };
+        let expires_at = self.effective_expiry(&link.made_by, link.expires_at).await?;
+        Ok(Some(LinkRow { expires_at, ..link }))
+    }
+
+    /// Lets an active link and the sessions of its guests last `until` a later time.
+    pub(crate) async fn extend_link(
+        &self,
+        link: &str,
+        now: Micros,
+        until: Micros,
+    ) -> Result<(), AuthError> {
+        Ok(self.people.extend_link(link, now, until, IDLE_TIMEOUT_US).await?)
     }
 
     /// Ends a link, its guests' sessions, and the links and tokens they issued. Returns `false` if

@@ -21,6 +21,12 @@ pub(super) fn parse(raw: &str) -> Result<String, AuthError> {
     Ok(name.to_owned())
 }
 
+/// Whether people would take two names for the same. They overlook case and spacing.
+pub(crate) fn is_same(first: &str, second: &str) -> bool {
+    let simplify = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
+    simplify(first) == simplify(second)
+}
+
 /// Control, bidirectional and zero-width characters, which can make one name look like another.
 fn is_invisible(character: char) -> bool {
     character.is_control()
@@ -48,6 +54,12 @@ mod tests {
     #[test]
     fn a_name_over_the_limit_is_refused() {
         check(&"a".repeat(81), None);
+    }
+
+    #[test]
+    fn names_are_compared_without_case_and_spacing() {
+        assert!(is_same("Åsa  Berg", " åsa\u{a0}BERG"));
+        assert!(!is_same("Åsa Berg", "Åsa Berg 2"));
     }
 
     #[test]

@@ -19,8 +19,8 @@ use ledger::decide::{
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{
-    ActionCommand, Command, CommandResult, EvidenceCommand, IncidentCommand, SystemCommand,
-    TeamCommand, WatchCommand,
+    ActionCommand, Command, CommandResult, EvidenceCommand, IncidentCommand, QuestionCommand,
+    SystemCommand, TeamCommand, WatchCommand,
 };
 use ledger::model::event::{Event, SourceMode};
 use ledger::model::refusal::{Refusal, RefusalKind};
@@ -294,6 +294,9 @@ impl Writer {
             Command::Action(ActionCommand::Assign { assignee: Some(person), .. }) => {
                 self.check_assignee(person).await
             }
+            Command::Question(QuestionCommand::Assign { assignee: Some(person), .. }) => {
+                self.check_answerer(person).await
+            }
             Command::Incident(IncidentCommand::SetSourceMode { source, mode, .. })
                 if actor.nature == ActorKind::Agent =>
             {
@@ -340,6 +343,18 @@ impl Writer {
         Ok(())
     }
 
+    async fn check_answerer(&self, person: &ActorId) -> Result<(), ApiError> {
+        let names = self.auth.names().await.map_err(failed)?;
+        if names.0.get(person).is_some_and(|name| name.agent) {
+            return Err(refuse(
+                "could not assign the question",
+                "an agent gets only the questions of its stream",
+                "Send it to that stream.",
+            ));
+        }
+        Ok(())
+    }
+
     pub(crate) async fn check_can_coordinate(&self, actor: &ActorId) -> Result<(), ApiError> {
         let names = self.auth.names().await.map_err(failed)?;
         if names.0.get(actor).is_some_and(|name| name.agent) {
@@ -347,6 +362,14 @@ impl Writer {
                 "could not hand over command",
                 "an agent does not coordinate",
                 "Hand it over to a person.",
+            ));
+        }
+        let link = self.auth.find_link_of(actor).await.map_err(failed)?;
+        if link.is_some_and(|link| link.expires_at <= self.clock.now()) {
+            return Err(refuse(
+                "could not hand over command",
+                "that guest's access has ended",
+                "Send them a new invite link, or hand it over to somebody else.",
             ));
         }
         Ok(())

@@ -2,6 +2,7 @@
 
 use super::Members;
 use crate::audit::{AuditAction, Entry};
+use crate::auth::name;
 use crate::failed;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
@@ -17,7 +18,7 @@ use service_types::records::JoinLink;
 use services::caller::Session;
 use store::links::LinkRow;
 
-const MAX_LINK_HOURS: u32 = 7 * 24;
+pub(super) const MAX_LINK_HOURS: u32 = 7 * 24;
 const CREATE_FAILED: &str = "could not create the link";
 pub(crate) const JOIN_FAILED: &str = "could not join";
 
@@ -140,6 +141,31 @@ impl Members {
             }
         }
         Ok(())
+    }
+
+    /// Two members of one name could not be told apart, and the second would seem to have the role
+    /// and the streams of the first.
+    pub(crate) async fn check_name_is_free(
+        &self,
+        link: &LinkRow,
+        wanted: &str,
+    ) -> Result<(), ApiError> {
+        let state = self.incidents.state(&link.ledger).await?;
+        let names = self.auth.names().await.map_err(failed)?;
+        let mut members = state.members.keys().filter_map(|id| names.0.get(id));
+        let Some(namesake) = members.find(|member| name::is_same(&member.name, wanted)) else {
+            return Ok(());
+        };
+        let hint = if namesake.agent {
+            "Enter another name."
+        } else if namesake.by_link {
+            "If that is you, continue in the browser in which you joined. To join here as a \
+             separate member, enter another name."
+        } else {
+            "If that is you, sign in and open the link again. Otherwise enter another name."
+        };
+        let why = format!("{} is already a member of this incident", namesake.name);
+        Err(refuse(JOIN_FAILED, why, hint))
     }
 
     pub(crate) async fn require_active_link(&self, secret: &str) -> Result<LinkRow, ApiError> {

@@ -21,12 +21,13 @@ use ledger::model::state::State;
 use service_types::credentials::{CredentialInfo, IssuedCredential, MemberAgent, NewCredential};
 use service_types::error::ApiError;
 use service_types::records::{
-    Account, ActiveLink, AlertTokenInfo, Colleague, InvitationPreview, IssuedAlertToken,
-    IssuedToken, JoinLink, NewToken, Roster, TokenInfo, TokenScope,
+    Account, ActiveLink, AlertTokenInfo, Colleague, GuestAccess, InvitationPreview,
+    IssuedAlertToken, IssuedToken, JoinLink, NewToken, Roster, TokenInfo, TokenScope,
 };
 use services::MemberService;
 use services::caller::{Caller, Session};
 use sources::clock::Clock;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 const CREATE_CREDENTIAL: &str = "could not create the credential";
@@ -403,10 +404,29 @@ impl MemberService for Members {
         }
     }
 
+    async fn list_guest_access(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<BTreeMap<ActorId, GuestAccess>, ApiError> {
+        self.describe_guests(session, slug).await
+    }
+
+    async fn extend_guest_access(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        guest: &ActorId,
+        until: Micros,
+    ) -> Result<(), ApiError> {
+        self.extend_link_of(session, slug, guest, until).await
+    }
+
     async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError> {
         let link = self.require_active_link(secret).await?;
         self.check_admits_guests(&link).await?;
         self.check_no_member_removed(&link).await?;
+        self.check_name_is_free(&link, name).await?;
         let guest = match self.auth.enter_by_link(secret, name, self.clock.now()).await {
             Err(error @ AuthError::BadName { .. }) => {
                 return Err(refuse(JOIN_FAILED, error.to_string(), "Enter another name."));

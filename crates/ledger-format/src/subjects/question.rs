@@ -12,6 +12,7 @@ stored_forms! {
         Seen => "question.seen",
         Taken => "question.taken",
         Reassigned => "question.reassigned",
+        Assigned => "question.assigned",
         Answered => "question.answered",
         Closed => "question.closed",
     }

@@ -145,9 +145,14 @@ pub(crate) enum Rule<'a> {
     Watch(EvidenceId),
     /// The actor who started the watch, or the coordinator.
     EndWatch,
-    /// The owner of the question's stream, or any contributor if it has no owner.
+    /// Whoever is to answer the question, or any contributor if nobody is.
+    SeeQuestion(QuestionId),
+    /// Any contributor, unless somebody else has taken the question or was asked by name.
     TakeQuestion(QuestionId),
-    /// The stream's owner, the question's author or the coordinator.
+    /// Like [`Rule::Direct`], or whoever is to answer the question, or its author until it is taken.
+    /// Naming oneself is also allowed by [`Rule::TakeQuestion`].
+    AssignQuestion(QuestionId, Option<&'a ActorId>),
+    /// Whoever is to answer, the stream's owner, the question's author or the coordinator.
     CloseQuestion(QuestionId),
     /// An account may open an unowned stream or its own. Other owners need [`Rule::Coordinate`].
     /// A guest is limited to the sources that the incident already uses.
@@ -270,6 +275,8 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             *owner == actor.id || is_solo_agent && state.is_same_person(owner, &actor.id)
         })
     };
+    let is_free_for_me = |holder: Option<&ActorId>| holder.is_none() || is_me(holder);
+    let find_question = |id: QuestionId| state.questions.get(&id).ok_or_else(|| no_question(id));
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
 
     let allowed = match rule_for(act) {
@@ -349,16 +356,24 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
                 || contributes
                     && state.watch.as_ref().is_some_and(|watch| watch.pinned.by == actor.id)
         }
+        Rule::SeeQuestion(question) => {
+            is_free_for_me(state.find_answerer(find_question(question)?)) && contributes
+        }
         Rule::TakeQuestion(question) => {
-            let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
-            let owner = owner(&asked.stream).flatten();
-            contributes && (owner.is_none() || is_me(owner))
+            is_free_for_me(state.find_personal_answerer(find_question(question)?)) && contributes
+        }
+        Rule::AssignQuestion(question, person) => {
+            let asked = find_question(question)?;
+            let may_choose = is_me(state.find_answerer(asked))
+                || asked.asked.by == actor.id && state.find_taking(asked).is_none();
+            let may_take = is_me(person) && is_free_for_me(state.find_personal_answerer(asked));
+            directs || contributes && (may_choose || may_take)
         }
         Rule::CloseQuestion(question) => {
-            let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
-            directs
-                || contributes
-                    && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
+            let asked = find_question(question)?;
+            let answers =
+                is_me(state.find_answerer(asked)) || is_me(owner(&asked.stream).flatten());
+            directs || contributes && (asked.asked.by == actor.id || answers)
         }
         Rule::OpenStream(new) if account => {
             coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref()))
@@ -579,12 +594,12 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "only the person who started the watch or the coordinator can end it",
             "Ask one of them to end it.",
         ),
-        (Rule::TakeQuestion(_), _) => (
-            "another person owns that stream",
-            "Leave it to the owner, or answer it with evidence.",
+        (Rule::SeeQuestion(_) | Rule::TakeQuestion(_) | Rule::AssignQuestion(..), _) => (
+            "somebody else has that question",
+            "Ask them or the coordinator to reassign it, or answer it yourself.",
         ),
         (Rule::CloseQuestion(_), _) => (
-            "only the owner of the stream, the question's author or the coordinator can close it",
+            "only the owner of the stream, the question's assignee or author, or the coordinator can close it",
             "Answer it instead, or ask one of them to close it.",
         ),
         (Rule::Assign(..), _) if actor.nature == ActorKind::Agent => (

@@ -1,8 +1,11 @@
 //! The streams that invite links name, who gets them, and who has joined by each link.
 //!
-//! Whoever joins by a link gets each of its streams that has no owner, or that the coordinator holds
-//! in solo mode. For example, a link names Logs and Metrics, and Cleo already owns Metrics. Ben joins
-//! and owns Logs, and his brief says why he did not get Metrics.
+//! Whoever joins by a link gets each of its streams that has no owner. For example, a link names Logs
+//! and Metrics, and Cleo already owns Metrics. Ben joins and owns Logs, and his brief says why he did
+//! not get Metrics.
+//!
+//! In solo mode the coordinator holds the streams, so a link also offers theirs. That offer is good
+//! for one person, and does not bind a later coordinator.
 
 use crate::id::{ActorId, StreamKey};
 use crate::model::event::{Event, Role, TeamEvent};
@@ -16,6 +19,9 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Invitations {
     /// By the link's ID, which is not its secret.
     links: BTreeMap<String, Vec<StreamKey>>,
+    /// For each link that has not given anybody a stream yet, who coordinated when it was made.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    offers: BTreeMap<String, ActorId>,
     /// The streams that a person's latest link named, and that they did not get.
     missed: BTreeMap<ActorId, BTreeMap<StreamKey, Obstacle>>,
     /// By the link's ID. The store knows the first link of each guest, so that is left out.
@@ -46,7 +52,11 @@ pub fn record_link(state: &State, link: &str, streams: &[StreamKey], expired: &[
     let mut invitations = state.team.invitations.clone();
     invitations.links.retain(|id, _| !expired.contains(id));
     invitations.joined.retain(|id, _| !expired.contains(id));
+    invitations.offers.retain(|id, _| !expired.contains(id));
     invitations.links.insert(link.to_owned(), streams.to_vec());
+    if let Some(incident) = state.incident.as_ref().filter(|_| !streams.is_empty()) {
+        invitations.offers.insert(link.to_owned(), incident.coordinator.clone());
+    }
     TeamEvent::InvitationsChanged { invitations }.into()
 }
 
@@ -104,6 +114,7 @@ pub fn plan_arrival(
         return Vec::new();
     }
     let role = state.members.get(person).map(|member| member.role);
+    let giver = before.offers.get(link).filter(|by| incident.solo && **by == incident.coordinator);
     let mut events = Vec::new();
     let mut missed = BTreeMap::new();
     for stream in named.iter().filter_map(|key| state.stream(key)) {
@@ -116,7 +127,7 @@ pub fn plan_arrival(
             missed.insert(key, Obstacle::Role);
         } else if restricted.contains(&key) {
             missed.insert(key, Obstacle::Source);
-        } else if owner.is_none_or(|owner| incident.solo && *owner == incident.coordinator) {
+        } else if owner.is_none() || owner == giver {
             events.push(Event::Team(TeamEvent::StreamOwned {
                 stream: key,
                 owner: Some(person.clone()),
@@ -126,6 +137,9 @@ pub fn plan_arrival(
         }
     }
     let mut after = before.clone();
+    if !events.is_empty() {
+        after.offers.remove(link);
+    }
     if missed.is_empty() {
         after.missed.remove(person);
     } else {

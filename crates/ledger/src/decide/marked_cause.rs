@@ -163,6 +163,7 @@ fn cannot_change_cause(event: &Event) -> bool {
             | Event::Question(QuestionEvent::Asked { .. })
             | Event::Question(QuestionEvent::Seen { .. })
             | Event::Question(QuestionEvent::Taken { .. })
+            | Event::Question(QuestionEvent::Assigned { .. })
             | Event::Note(NoteEvent::ParagraphWritten { .. })
             | Event::Item(ItemEvent::CommentMade { .. })
     )

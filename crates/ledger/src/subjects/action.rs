@@ -176,11 +176,11 @@ impl Done {
     }
 }
 
-/// Who is to perform an action.
+/// Who is to perform an action, or to answer a question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assignment {
     pub person: ActorId,
-    /// Who assigned or took the action, and when.
+    /// Who assigned or took it, and when.
     pub stamp: Stamp,
 }
 
@@ -210,9 +210,15 @@ impl State {
     /// someone else can take the action.
     pub fn assignee(&self, id: ActionId) -> Option<Assignment> {
         let assignment = self.actions.get(&id)?.assignment.as_ref()?;
-        let member = self.members.get(&assignment.person)?;
-        let has_rejoined = member.since > assignment.stamp.at;
-        (member.role != Role::Reader && !has_rejoined).then(|| assignment.clone())
+        self.is_in_force(assignment).then(|| assignment.clone())
+    }
+
+    /// An assignment lapses when its person leaves the incident or may only read it.
+    pub(crate) fn is_in_force(&self, assignment: &Assignment) -> bool {
+        self.members.get(&assignment.person).is_some_and(|member| {
+            let has_rejoined = member.since > assignment.stamp.at;
+            member.role != Role::Reader && !has_rejoined
+        })
     }
 }
 

@@ -1,8 +1,8 @@
 //! Questions and their answers.
 
-use crate::id::{EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey};
+use crate::id::{ActorId, EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey};
 use crate::model::event::{Cite, QuestionEnd};
-use crate::model::state::{AuthoredText, Stamp, State};
+use crate::model::state::{Assignment, AuthoredText, Stamp, State};
 use crate::model::synopsis::Synopsis;
 use crate::model::wording::{Row, Wording, field_row, item_row};
 use crate::replay::apply::links::link;
@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub(crate) mod answers;
+pub(crate) mod assignee;
 pub(crate) mod broad_question;
 pub mod commands;
 
@@ -29,7 +30,7 @@ pub enum QuestionEvent {
         /// The current pass, or 0 before the first.
         pass: u32,
     },
-    /// The stream's owner viewed the question.
+    /// Whoever is to answer viewed the question.
     Seen {
         question: QuestionId,
     },
@@ -40,6 +41,12 @@ pub enum QuestionEvent {
     Reassigned {
         question: QuestionId,
         stream: StreamKey,
+    },
+    /// Names the person who is to answer, in place of the stream's owner. Someone who names
+    /// themselves takes the question. `None` returns it to its stream.
+    Assigned {
+        question: QuestionId,
+        to: Option<ActorId>,
     },
     /// The query, window, timing and value of the answer come from its evidence.
     Answered {
@@ -81,9 +88,12 @@ pub struct Question {
     pub metric: Option<String>,
     pub pass: u32,
     pub asked: Stamp,
-    /// When the stream's owner first viewed it.
+    /// The latest assignment. [`State::find_assignment`] tells whether it still holds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<Assignment>,
+    /// When it was first viewed by whoever is to answer it.
     pub seen: Option<Stamp>,
-    /// Who is working on it, and since when.
+    /// Who took it, and when. [`State::find_taking`] tells whether they still have it.
     pub taken: Option<Stamp>,
     /// Oldest first.
     pub answers: Vec<Answer>,
@@ -123,6 +133,13 @@ pub struct Answer {
     pub text: String,
 }
 
+impl Answer {
+    /// Whether it is only its author's word, with neither a finding nor evidence behind it.
+    pub fn is_statement(&self) -> bool {
+        self.finding.is_none() && self.evidence.is_empty()
+    }
+}
+
 impl State {
     /// The latest dispute of a test. It covers the results recorded before it.
     pub fn dispute(&self, test: QuestionId) -> Option<&AuthoredText> {
@@ -154,6 +171,9 @@ impl QuestionEvent {
             Self::Reassigned { question, stream } => {
                 Synopsis::of(*question).replacing("stream", stream)
             }
+            Self::Assigned { question, .. } => {
+                Synopsis::of(*question).replacing_unquoted("assignee")
+            }
             Self::Answered { question, text, .. } | Self::Closed { question, why: text, .. } => {
                 Synopsis::of(*question).searching(text)
             }
@@ -172,6 +192,13 @@ impl QuestionEvent {
             Self::Taken { question } => item_row(*question, "taken", ""),
             Self::Reassigned { question, stream } => {
                 item_row(*question, format!("sent to {}", wording.stream(stream)), "")
+            }
+            Self::Assigned { question, to: Some(person) } => {
+                item_row(*question, format!("assigned to {}", wording.person(person)), "")
+            }
+            Self::Assigned { question, to: None } => item_row(*question, "assignee cleared", ""),
+            Self::Answered { question, finding: None, evidence, text } if evidence.is_empty() => {
+                item_row(*question, "answered without evidence", text)
             }
             Self::Answered { question, finding, text, .. } => {
                 let answer = finding.map_or_else(|| text.clone(), |finding| finding.to_string());
@@ -212,6 +239,7 @@ pub(crate) fn apply(
                 metric: metric.clone(),
                 pass: *pass,
                 asked: stamp.clone(),
+                assignment: None,
                 seen: None,
                 taken: None,
                 answers: Vec::new(),
@@ -237,9 +265,16 @@ pub(crate) fn apply(
         QuestionEvent::Reassigned { question, stream } => {
             let question = get_mut(&mut state.questions, question)?;
             question.stream = stream.clone();
-            question.seen = None;
-            question.taken = None;
+            (question.assignment, question.seen, question.taken) = (None, None, None);
             Ok(Touched::QUESTIONS)
+        }
+        QuestionEvent::Assigned { question, to } => {
+            let question = get_mut(&mut state.questions, question)?;
+            let taking = (to.as_ref() == Some(&stamp.by)).then(|| stamp.clone());
+            question.assignment =
+                to.clone().map(|person| Assignment { person, stamp: stamp.clone() });
+            (question.seen, question.taken) = (taking.clone(), taking);
+            Ok(Touched::ALL)
         }
         QuestionEvent::Answered { question, finding, evidence, text } => {
             let answer = Answer {

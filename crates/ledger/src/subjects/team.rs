@@ -162,7 +162,10 @@ impl State {
     /// Whether the stream's agent was told to stop, and has not been asked anything since.
     pub fn is_dismissed(&self, stream: &StreamKey) -> bool {
         self.team.dismissal.as_ref().is_some_and(|dismissal| {
-            let mut questions = self.questions.values().filter(|asked| asked.stream == *stream);
+            let mut questions = self
+                .questions
+                .values()
+                .filter(|asked| asked.stream == *stream && self.find_assignment(asked).is_none());
             let last_asked = |question: &Question| {
                 self.dispute(question.id).map_or(question.asked.seq, |dispute| dispute.stamp.seq)
             };

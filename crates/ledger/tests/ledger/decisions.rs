@@ -403,13 +403,14 @@ fn reversed_window_is_refused() {
 }
 
 #[test]
-fn an_answer_needs_evidence() {
+fn an_answer_that_cites_evidence_must_list_it() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
+    let evidence = fixture.run_query(Outcome::Value, "9");
     let command = Command::Question(QuestionCommand::Answer {
         question: QuestionId(1),
         evidence: Vec::new(),
-        text: "Yes.".into(),
+        text: format!("Yes, see {evidence}."),
     });
     assert_refused(&mut fixture, "max", command, RefusalKind::Invalid, "no evidence");
 }

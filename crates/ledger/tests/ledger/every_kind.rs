@@ -130,6 +130,7 @@ pub fn events(shift: u32) -> Vec<Event> {
         }));
     }
     events.extend([
+        Event::Question(QuestionEvent::Assigned { question: q1, to: Some("max".into()) }),
         Event::Question(QuestionEvent::Reassigned { question: q1, stream: "metrics".into() }),
         Event::Question(QuestionEvent::Seen { question: q1 }),
         Event::Question(QuestionEvent::Taken { question: q1 }),

@@ -10,6 +10,7 @@
 mod absences;
 mod action_windows;
 mod actions;
+mod assignees;
 mod attributes;
 mod audiences;
 mod authoring;
@@ -33,6 +34,7 @@ mod golden;
 mod history;
 mod hypotheses;
 mod inbox;
+mod invitations;
 mod lifecycle;
 mod markdown;
 mod matrix;

@@ -294,10 +294,12 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::Evidence(EvidenceCommand::CancelQuery { evidence: EvidenceId(1) }), "nnnnnyynnn"),
         // The owner, or any contributor if the stream is unowned.
         (Command::Question(QuestionCommand::See { question: q1 }), "nnnnnnynnn"),
-        (Command::Question(QuestionCommand::Take { question: q1 }), "nnnnnnynnn"),
         (Command::Question(QuestionCommand::See { question: q2 }), "nnnyyyyyyy"),
+        // Any contributor, while nobody has taken it or was asked by name.
+        (Command::Question(QuestionCommand::Take { question: q1 }), "nnnyyyyyyy"),
         (Command::Question(QuestionCommand::Take { question: q2 }), "nnnyyyyyyy"),
         // The owner, the author or the coordinator.
+        (Command::Question(QuestionCommand::Assign { question: q1, assignee: None }), "nnnnyyyyyn"),
         (
             Command::Question(QuestionCommand::Close {
                 question: q1,

@@ -2,21 +2,22 @@
 
 use super::items::{Item, describe_item};
 use super::numbers::{Measurement, check_text, list_warnings};
-use super::questions::close_unanswered;
+use super::questions::{Recipient, close_unanswered};
 use super::results::deserialize_evidence;
-use super::updates::with_title;
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
-use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
+use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, QuestionId};
 use ledger::model::command::{
-    Command, CommandResult, Expectation, HypothesisCommand, NewPrediction, NewRefuter,
+    Command, CommandResult, Expectation, HypothesisCommand, ItemCommand, NewPrediction, NewRefuter,
 };
 use ledger::model::event::Observed;
 use ledger::model::state::State;
 use ledger::rules::{TestOutcome, evaluate_test};
 use serde::{Deserialize, Serialize};
 use service_types::error::ApiError;
+use services::batch::Batch;
+use services::questions::assign_new_questions;
 use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
@@ -71,6 +72,8 @@ struct NewTest {
     refuted_if: String,
     /// The stream that looks for it. Default: your stream.
     stream: Option<String>,
+    /// Or a person, by name.
+    assignee: Option<String>,
     /// The window's start.
     from: Option<String>,
     to: Option<String>,
@@ -88,8 +91,18 @@ async fn propose_hypothesis(
     context: Context,
     input: ProposeHypothesis,
 ) -> Result<HypothesisReceipt, Problem> {
-    let refuters =
-        input.tests.into_iter().map(|test| parse_test(&context, test)).collect::<Result<_, _>>()?;
+    let mut refuters = Vec::new();
+    let mut assignees: Vec<Option<ActorId>> = Vec::new();
+    for test in input.tests {
+        let recipient = Recipient::find(&context, test.stream, test.assignee.as_deref())?;
+        assignees.push(recipient.person);
+        refuters.push(NewRefuter::Ask {
+            observation: test.refuted_if,
+            stream: recipient.stream,
+            component: None,
+            window: context.parse_window(test.from.as_deref(), test.to.as_deref())?,
+        });
+    }
     let command = match (input.text, input.hypothesis) {
         (Some(text), hunch) => {
             Command::Hypothesis(HypothesisCommand::Propose { hunch, text, refuters })
@@ -100,18 +113,15 @@ async fn propose_hypothesis(
         (None, None) => return Err(Problem::invalid("`text` is missing")),
     };
     let existing = input.hypothesis.map(AnyId::from);
-    let result = context.execute(with_title(command, existing, input.title)).await?;
+    let title = input.title;
+    let set_fields = move |created: &[AnyId]| {
+        let named = existing.or(created.first().copied()).zip(title.clone());
+        let name = named.map(|(item, title)| Command::Item(ItemCommand::SetTitle { item, title }));
+        name.into_iter().chain(assign_new_questions(created, &assignees)).collect()
+    };
+    let result = context.execute(Batch::with_dependents(vec![command], set_fields)).await?;
     let id = existing.or(result.ids.first().copied()).ok_or(ApiError::Missing)?;
     confirm(context, id, result).await
-}
-
-fn parse_test(context: &Context, test: NewTest) -> Result<NewRefuter, Problem> {
-    Ok(NewRefuter::Ask {
-        observation: test.refuted_if,
-        stream: context.find_stream_key(test.stream)?,
-        component: None,
-        window: context.parse_window(test.from.as_deref(), test.to.as_deref())?,
-    })
 }
 
 async fn confirm(

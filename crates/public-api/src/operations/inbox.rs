@@ -176,7 +176,10 @@ fn list_news(state: &State, after: u64, me: &ActorId) -> Vec<(u64, AnyId)> {
         let answered = question.answers.last().map(|answer| &answer.stamp);
         let closed = question.closed.as_ref().map(|(stamp, ..)| stamp);
         let disputed = state.dispute(question.id).map(|dispute| &dispute.stamp);
-        add(question.id.into(), &[answered, closed, disputed.filter(|stamp| stamp.by != *me)]);
+        let given = state.find_assignment(question).filter(|found| found.person == *me);
+        let requests = [disputed, given.map(|assignment| &assignment.stamp)];
+        let [disputed, given] = requests.map(|stamp| stamp.filter(|stamp| stamp.by != *me));
+        add(question.id.into(), &[answered, closed, disputed, given]);
     }
     for finding in state.findings.values() {
         // A finding that answers a question arrives with that question.

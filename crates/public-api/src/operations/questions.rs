@@ -1,15 +1,18 @@
 //! Asks and answers questions.
 
+use super::actions::find_assignee;
 use super::numbers::{CheckedReceipt, check_item};
 use super::results::deserialize_evidence;
 use crate::context::{Context, Receipt, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
-use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
+use ledger::id::{ActorId, AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::model::command::{Command, CommandResult, QuestionCommand};
 use ledger::model::event::QuestionEnd;
-use ledger::model::state::State;
+use ledger::model::state::{Question, State};
 use serde::Deserialize;
+use services::batch::Batch;
+use services::questions::assign_new_questions;
 use utoipa::ToSchema;
 use views::hypothesis_standing::needs_answer;
 
@@ -17,7 +20,7 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("ask_question", Route::Post("/questions"), Access::Contribute, ask_question)
             .describe(
-                "Send a question to a stream. Name one component, one measurement and a window.",
+                "Ask a stream or a person. Name one component, one measurement and a window.",
             ),
         Operation::new(
             "answer_question",
@@ -32,21 +35,50 @@ pub(super) fn operations() -> Vec<Operation> {
     ]
 }
 
-/// Leaves out the tests that no longer matter.
+/// Leaves out the tests that no longer matter. Those of a `stream` are the ones that wait for its
+/// owner, so they exclude what another person was given or has taken.
 pub(super) fn list_open_questions(state: &State, stream: Option<&StreamKey>) -> Vec<AnyId> {
+    let waits_in = |question: &Question, key: &StreamKey| match state.find_assignment(question) {
+        Some(assignment) => {
+            state.stream(key).is_some_and(|found| found.owner.as_ref() == Some(&assignment.person))
+        }
+        None => question.stream == *key,
+    };
     let own = state
         .questions
         .values()
-        .filter(|question| stream.is_none_or(|key| question.stream == *key));
+        .filter(|question| stream.is_none_or(|key| waits_in(question, key)));
     own.filter(|question| needs_answer(state, question))
         .map(|question| question.id.into())
         .collect()
 }
 
+/// Where a new question or test goes.
+pub(super) struct Recipient {
+    pub stream: StreamKey,
+    pub person: Option<ActorId>,
+}
+
+impl Recipient {
+    /// With an `assignee`, the stream only files the question, so Inquest can choose it.
+    pub fn find(
+        context: &Context,
+        stream: Option<String>,
+        assignee: Option<&str>,
+    ) -> Result<Self, Problem> {
+        let person = find_assignee(context, assignee.unwrap_or_default())?;
+        let chosen = person.as_ref().and_then(|person| context.state.choose_stream_for(person));
+        let stream = context.find_stream_key(stream.or_else(|| chosen.map(|key| key.0.clone())))?;
+        Ok(Self { stream, person })
+    }
+}
+
 #[derive(Deserialize, ToSchema)]
 struct AskQuestion {
     /// The stream that should answer.
-    stream: String,
+    stream: Option<String>,
+    /// Or a person, by name.
+    assignee: Option<String>,
     text: String,
     /// The window's start: RFC 3339, or e.g. `now-3h`.
     from: Option<String>,
@@ -55,14 +87,21 @@ struct AskQuestion {
 }
 
 async fn ask_question(context: Context, input: AskQuestion) -> Result<Receipt, Problem> {
+    if input.stream.is_none() && input.assignee.as_ref().is_none_or(|name| name.trim().is_empty()) {
+        return Err(Problem::invalid("give `stream` or `assignee`"));
+    }
+    let Recipient { stream, person } =
+        Recipient::find(&context, input.stream, input.assignee.as_deref())?;
     let command = Command::Question(QuestionCommand::Ask {
-        stream: context.find_stream_key(Some(input.stream))?,
+        stream,
         text: input.text,
         window: context.parse_window(input.from.as_deref(), input.to.as_deref())?,
         component: None,
         metric: None,
     });
-    Ok(context.execute(command).await?.into())
+    let assignees = [person];
+    let assign = move |created: &[AnyId]| assign_new_questions(created, &assignees);
+    Ok(context.execute(Batch::with_dependents(vec![command], assign)).await?.into())
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -72,7 +111,7 @@ struct AnswerQuestion {
     id: QuestionId,
     /// The answer. With `cannot_tell`: what you checked and what you would need.
     text: String,
-    /// Evidence IDs. Optional with `cannot_tell`.
+    /// Evidence IDs. Optional with `cannot_tell`, or for a person.
     #[serde(default, deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,

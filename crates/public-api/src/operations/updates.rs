@@ -64,7 +64,7 @@ struct UpdateItem {
     merge_into: Option<TimelineEntryId>,
     /// For evidence: show its chart on the overview.
     pinned: Option<bool>,
-    /// For an action: who does it, or empty for nobody.
+    /// For an action or question: who does it, or empty for nobody.
     assignee: Option<String>,
 }
 
@@ -159,6 +159,9 @@ impl Change {
             }
             (Self::Assignee(assignee), AnyId::ActionId(action)) => {
                 Command::Action(ActionCommand::Assign { action, assignee })
+            }
+            (Self::Assignee(assignee), AnyId::QuestionId(question)) => {
+                Command::Question(QuestionCommand::Assign { question, assignee })
             }
             (Self::Dispute(_), _) => return refuse("dispute"),
             (Self::Contribution(_), _) => return refuse("contribution"),
@@ -256,20 +259,6 @@ fn build_pin(id: AnyId, pinned: Option<bool>) -> Result<Option<Command>, Problem
         (_, Some(true)) => Err(Problem::invalid("`pinned` applies only to evidence")),
         _ => Ok(None),
     }
-}
-
-/// Runs `command`, then titles the `existing` item or else the one that it created.
-pub(super) fn with_title(
-    command: Command,
-    existing: Option<AnyId>,
-    title: Option<String>,
-) -> Batch {
-    Batch::saving(command, existing, move |item| {
-        title
-            .iter()
-            .map(|title| Command::Item(ItemCommand::SetTitle { item, title: title.clone() }))
-            .collect()
-    })
 }
 
 #[derive(Deserialize, ToSchema)]

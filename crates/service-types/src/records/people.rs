@@ -96,3 +96,14 @@ pub struct SourceStatus {
     pub pending_queries: usize,
     pub restriction: crate::restrictions::SourceRestriction,
 }
+
+/// How long a guest can use an incident.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestAccess {
+    /// `None` if their link has expired or was revoked.
+    pub ends: Option<Micros>,
+    /// The later ends that the viewer can grant, earliest first.
+    pub extensions: Vec<Micros>,
+    /// The names of the other guests of their link, whose access an extension also prolongs.
+    pub companions: Vec<String>,
+}

@@ -18,13 +18,12 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
 
 fn find_reply(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let state = inbox.state;
-    let owner = state.stream(&question.stream).and_then(|stream| stream.owner.as_ref());
     let disputed = state.dispute(question.id).is_some_and(|found| found.stamp.by == *inbox.me);
     let awaits = question.asked.by == *inbox.me || disputed || inbox.coordinates();
     let mut message = match &question.closed {
-        // The stream's owner must know that they can stop working on it.
+        // Whoever was to answer must know that they can stop working on it.
         Some((stamp, end, why)) if *end != QuestionEnd::Answered => {
-            if !awaits && owner != Some(inbox.me) {
+            if !awaits && state.find_answerer(question) != Some(inbox.me) {
                 return None;
             }
             let item = Some(question.id.into());
@@ -58,7 +57,9 @@ fn announce_answer(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let name = inbox.name(&answer.stamp.by);
     let text = describe_answer(state, answer);
     let Some((hypothesis, results)) = find_results(state, question) else {
-        let message = inbox.announce(Kind::Answer, item, &answer.stamp, format!("{name} answered"));
+        let caveat = if answer.is_statement() { ", without evidence" } else { "" };
+        let heading = format!("{name} answered{caveat}");
+        let message = inbox.announce(Kind::Answer, item, &answer.stamp, heading);
         return Some(Message { text, ..message? });
     };
     let status = find_status(state, inbox.context.names, question)?;

@@ -5,7 +5,8 @@ use crate::chip::newest_head;
 use crate::header::{collect_pending, viewer_role};
 use crate::hypothesis_standing::needs_answer;
 use crate::item_title::quote_title;
-use crate::question_status::{StatusKind, find_results, find_status};
+use crate::question::can_take;
+use crate::question_status::{StatusKind, find_request, find_results, find_status};
 use ledger::access::agents::list_queryable;
 use ledger::access::solo::is_idle_opener;
 use ledger::id::AnyId;
@@ -110,8 +111,8 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
     Some(address(finding.id.into(), heading).with_detail("Reason", text))
 }
 
-/// A question goes to its stream's owner, or without one to the coordinator and to everyone who may
-/// take the stream. A dispute also returns to whoever answered.
+/// A question goes to its assignee or its stream's owner. Without either, it goes to the coordinator
+/// and to everyone who may take the stream. A dispute also returns to whoever answered.
 fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let state = inbox.state;
     if !needs_answer(state, question) {
@@ -119,28 +120,31 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     }
     let tested = find_results(state, question);
     let stream = state.stream(&question.stream)?;
-    let owns = stream.owner.as_ref() == Some(inbox.me);
-    let may_query = viewer_role(state, inbox.me).asks.contains(&question.stream);
-    let is_taken_by_other = question.taken.as_ref().is_some_and(|taken| taken.by != *inbox.me);
-    let is_vacant = stream.owner.is_none() && !is_taken_by_other;
-    let may_fill = is_vacant && (may_query || inbox.coordinates());
+    let answerer = state.find_answerer(question);
+    let (is_mine, is_vacant) = (answerer == Some(inbox.me), answerer.is_none());
+    let role = viewer_role(state, inbox.me);
+    let query_stream = role.find_query_stream(&question.stream, is_mine);
+    let may_fill = is_vacant && (query_stream.is_some() || inbox.coordinates());
+    let is_assigned = state.find_assignment(question).is_some();
+    let request = find_request(state, question);
     let item = Some(question.id.into());
     let mut task = match find_status(state, inbox.context.names, question) {
-        None if is_agents_own_test(state, question) => return None,
-        None if (owns || may_fill) && question.asked.by != *inbox.me => {
-            let asker = inbox.name(&question.asked.by);
+        None if !is_assigned && is_agents_own_test(state, question) => return None,
+        None if (is_mine || may_fill) && (is_assigned || request.by != *inbox.me) => {
+            let asker = inbox.name(&request.by);
             let heading = match question.refutes {
+                _ if request.by == *inbox.me => "For you to answer".to_owned(),
                 _ if may_fill => format!("{asker} asks, and nobody has {}", stream.name),
                 Some(_) => format!("{asker} asks you to test a hypothesis"),
                 None => format!("{asker} asks you"),
             };
-            inbox.address(Kind::Question, item, &question.asked, heading)
+            inbox.address(Kind::Question, item, request, heading)
         }
         Some(status) if status.kind == StatusKind::Disputed => {
             let dispute = &state.dispute(question.id)?.stamp;
             let latest = tested.and_then(|(_, results)| results.last());
             let answered = latest.is_some_and(|result| result.stamp.by == *inbox.me);
-            if !(owns || answered) {
+            if !(is_mine || answered) {
                 return None;
             }
             let whose = if answered { "your" } else { "the" };
@@ -157,9 +161,8 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     if is_vacant && inbox.coordinates() && task.kind == Kind::Question {
         vacancy::offer(inbox, &mut task, stream, &question.asked.by);
     }
-    if may_query {
-        task.stream = Some(question.stream.clone());
-    }
+    task.stream = query_stream.cloned();
+    task.can_take = can_take(state, question, inbox.me);
     Some(task)
 }
 

@@ -39,17 +39,21 @@ pub(crate) fn assign(
 
 fn check_can_perform(context: &Context<'_>, person: &ActorId) -> Result<(), Refusal> {
     let actor = context.permit.actor();
-    let is_actor = *person == actor.id;
-    if is_actor && actor.nature != ActorKind::Person {
+    if *person == actor.id && actor.nature != ActorKind::Person {
         return Err(context.invalid("only people change production", "Assign it to a person."));
     }
+    require_contributor(context, person)
+}
+
+/// Only a member who may write can be given an action or a question.
+pub(crate) fn require_contributor(context: &Context<'_>, person: &ActorId) -> Result<(), Refusal> {
     match context.state.members.get(person).map(|member| member.role) {
         Some(Role::Coordinator | Role::Investigator | Role::Responder) => Ok(()),
         Some(Role::Reader) => {
             Err(context.invalid("that person has read-only access", "Change their role first."))
         }
         // The first write makes the actor a member.
-        None if is_actor => Ok(()),
+        None if *person == context.permit.actor().id => Ok(()),
         None => {
             Err(context
                 .invalid("that person is not a member of this incident", "Invite them first."))

@@ -4,7 +4,8 @@ use super::broad_question;
 use crate::access::authorization::{Act, may};
 use crate::decide::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use crate::decide::{Context, Decision};
-use crate::id::{EvidenceId, QuestionId, StreamKey};
+use crate::id::{AnyId, EvidenceId, QuestionId, StreamKey};
+use crate::model::actor::ActorKind;
 use crate::model::command::{Command, QuestionCommand};
 use crate::model::event::{Event, QuestionEnd, QuestionEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
@@ -49,30 +50,20 @@ pub(crate) fn mark_seen(context: &Context<'_>, question: QuestionId) -> Result<D
     Ok(QuestionEvent::Seen { question }.into())
 }
 
-pub(crate) fn take(context: &Context<'_>, question: QuestionId) -> Result<Decision, Refusal> {
-    let taken_by_me = context
-        .open_question(question)?
-        .taken
-        .as_ref()
-        .is_some_and(|taken| taken.by == context.permit.actor().id);
-    if taken_by_me {
-        return Ok(Decision::default());
-    }
-    Ok(QuestionEvent::Taken { question }.into())
-}
-
 pub(crate) fn reassign(
     context: &Context<'_>,
     question: QuestionId,
     stream: &StreamKey,
 ) -> Result<Decision, Refusal> {
     context.stream(stream)?;
-    if context.open_question(question)?.stream == *stream {
+    let asked = context.open_question(question)?;
+    if asked.stream == *stream && asked.assignment.is_none() {
         return Ok(Decision::default());
     }
     Ok(QuestionEvent::Reassigned { question, stream: stream.clone() }.into())
 }
 
+/// A person may answer in words alone, which makes a statement. An agent must give its evidence.
 pub(crate) fn answer(
     context: &Context<'_>,
     question: QuestionId,
@@ -88,10 +79,18 @@ pub(crate) fn answer(
             "Say whether the evidence agrees with the hypothesis, rules it out or is inconclusive.",
         ));
     }
-    let next_step = "Choose the evidence for this answer. If it could not be checked, close it with that reason.";
-    let evidence = context.require_evidence(evidence, next_step)?;
     let text = context.optional_text("the answer", text, MAX_SENTENCE_CHARS)?;
-    context.resolve_citations(&text)?;
+    let cites = context.resolve_citations(&text)?;
+    let is_statement = evidence.is_empty()
+        && context.permit.actor().nature == ActorKind::Person
+        && !cites.iter().any(|cite| matches!(cite.id, AnyId::EvidenceId(_)));
+    if is_statement && text.is_empty() {
+        let next_step = "Write what you know, or choose a finding or evidence.";
+        return Err(context.invalid("the answer is empty", next_step));
+    }
+    let next_step = "Choose the evidence for this answer. If it could not be checked, close it with that reason.";
+    let evidence =
+        if is_statement { Vec::new() } else { context.require_evidence(evidence, next_step)? };
     Ok(QuestionEvent::Answered { question, finding: None, evidence, text }.into())
 }
 
@@ -105,7 +104,7 @@ pub(crate) fn close(
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     match how {
         QuestionEnd::Answered if asked.answers.is_empty() => {
-            let next_step = "Answer it with evidence first, or close it with another resolution.";
+            let next_step = "Answer it first, or close it with another resolution.";
             return Err(context.invalid("it has no answer on record", next_step));
         }
         QuestionEnd::Unproven | QuestionEnd::CouldNotLook if why.is_empty() => {

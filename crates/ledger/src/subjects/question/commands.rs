@@ -1,9 +1,9 @@
 //! The commands about questions and their answers.
 
-use super::answers;
+use super::{answers, assignee};
 use crate::access::authorization::{Rule, describe_edit};
 use crate::decide::{Context, Decision};
-use crate::id::{EvidenceId, QuestionId, StreamKey};
+use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
 use crate::model::event::QuestionEnd;
 use crate::model::refusal::Refusal;
 use crate::subjects::hypothesis::revision;
@@ -21,7 +21,7 @@ pub enum QuestionCommand {
         /// If omitted, derived from the evidence of the answer.
         metric: Option<String>,
     },
-    /// Marks a question as seen by the stream's owner.
+    /// Marks a question as seen by whoever is to answer it.
     See {
         question: QuestionId,
     },
@@ -33,10 +33,15 @@ pub enum QuestionCommand {
         question: QuestionId,
         stream: StreamKey,
     },
-    /// Answers with evidence, without recording a finding.
+    /// Names the person who is to answer. `None` returns the question to its stream.
+    Assign {
+        question: QuestionId,
+        assignee: Option<ActorId>,
+    },
+    /// Answers without recording a finding.
     Answer {
         question: QuestionId,
-        /// Must not be empty.
+        /// Empty for a statement, which only a person may make.
         evidence: Vec<EvidenceId>,
         text: String,
     },
@@ -62,7 +67,11 @@ impl QuestionCommand {
     pub(crate) fn rule(&self) -> Rule<'_> {
         match self {
             Self::Reassign { .. } => Rule::Direct,
-            Self::See { question } | Self::Take { question } => Rule::TakeQuestion(*question),
+            Self::See { question } => Rule::SeeQuestion(*question),
+            Self::Take { question } => Rule::TakeQuestion(*question),
+            Self::Assign { question, assignee } => {
+                Rule::AssignQuestion(*question, assignee.as_ref())
+            }
             Self::Close { question, .. } => Rule::CloseQuestion(*question),
             Self::Ask { .. } | Self::Answer { .. } | Self::Dispute { .. } => Rule::Contribute,
             // `decide` also requires the right to close the question.
@@ -79,6 +88,7 @@ impl QuestionCommand {
             Self::See { .. } => "marking the question as seen".to_owned(),
             Self::Take { .. } => "taking the question".to_owned(),
             Self::Reassign { .. } => "sending the question to another stream".to_owned(),
+            Self::Assign { .. } => "assigning the question".to_owned(),
             Self::Answer { .. } => "answering the question".to_owned(),
             Self::Close { .. } => "closing the question".to_owned(),
         }
@@ -90,9 +100,11 @@ impl QuestionCommand {
             | Self::Close { .. }
             | Self::Dispute { .. }
             | Self::Withdraw { .. } => true,
-            Self::Ask { .. } | Self::Take { .. } | Self::Reassign { .. } | Self::Answer { .. } => {
-                false
-            }
+            Self::Ask { .. }
+            | Self::Take { .. }
+            | Self::Reassign { .. }
+            | Self::Assign { .. }
+            | Self::Answer { .. } => false,
         }
     }
 }
@@ -106,7 +118,10 @@ pub(crate) fn decide(
             answers::ask(context, stream, text, *window, (component.as_deref(), metric.as_deref()))
         }
         QuestionCommand::See { question } => answers::mark_seen(context, *question),
-        QuestionCommand::Take { question } => answers::take(context, *question),
+        QuestionCommand::Take { question } => assignee::take(context, *question),
+        QuestionCommand::Assign { question, assignee } => {
+            assignee::assign(context, *question, assignee.as_ref())
+        }
         QuestionCommand::Reassign { question, stream } => {
             answers::reassign(context, *question, stream)
         }

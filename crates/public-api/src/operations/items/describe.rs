@@ -109,7 +109,7 @@ pub(crate) struct Item {
     occurred_at: Option<String>,
     ended_at: Option<String>,
     effect: Option<ActionEffect>,
-    /// The person who is to perform an action.
+    /// The person who is to perform an action, or who has a question.
     assignee: Option<String>,
     /// Whether they have accepted it.
     taken: Option<bool>,
@@ -256,7 +256,10 @@ fn describe_question(context: &Context, question: &state::Question) -> Item {
     } else {
         None
     };
+    let assignee = context.state.find_personal_answerer(question);
     Item {
+        assignee: assignee.map(|person| context.display_name(person)),
+        taken: assignee.map(|_| context.state.find_taking(question).is_some()),
         test: TestBrief::new(&context.state, question),
         warning: warning.map(str::to_owned),
         status: match &question.closed {
@@ -278,14 +281,20 @@ fn describe_answer(context: &Context, answer: &state::Answer) -> Answer {
     let finding = answer.finding.and_then(|id| context.state.findings.get(&id));
     let mut support =
         answer.evidence.iter().copied().map(AnyId::from).chain(answer.finding.map(AnyId::from));
+    let author = context.display_name(&answer.stamp.by);
+    let provenance = if answer.is_statement() {
+        format!("Stated by {author}, without evidence.")
+    } else {
+        context.warn_of_supplied(&answer.evidence).join(" ")
+    };
     Answer {
         seq: answer.stamp.seq,
         text: finding.map_or(&answer.text, |finding| &finding.text).clone(),
-        author: context.display_name(&answer.stamp.by),
+        author,
         finding: answer.finding.map(String::from),
         evidence: to_strings(&answer.evidence),
         retracted: support.any(|id| context.state.is_retracted(id)),
-        provenance: non_empty(&context.warn_of_supplied(&answer.evidence).join(" ")),
+        provenance: non_empty(&provenance),
     }
 }
 
