@@ -14,7 +14,6 @@ use views::chip::Chip;
 use views::header::Header;
 use views::inbox::{Message, list_current};
 use views::overview::{HypothesisDetails, Overview};
-use views::reversal::{Reversals, list_reversals};
 use views::work::{Work, list_work};
 use views::{chat, chip, header, overview};
 
@@ -23,8 +22,6 @@ pub(crate) struct Views {
     pub(crate) navigation: fn(&State, &Names) -> Navigation,
     pub(crate) messages: fn(&State, &Names, &ActorId) -> Vec<Message>,
     pub(crate) work: fn(&State, &Names) -> Vec<Work>,
-    pub(crate) verdicts: fn(&State, usize) -> Vec<(ledger::id::FindingId, String)>,
-    pub(crate) reversals: fn(&State, &Names, &ActorId, usize) -> Reversals,
     pub(crate) finding_uses: fn(&State, ledger::id::FindingId) -> Vec<String>,
     pub(crate) overview: fn(&State, &Names, &ActorId, usize) -> Overview,
     pub(crate) hypothesis_details: fn(&State, &Names) -> Vec<(HypothesisId, HypothesisDetails)>,
@@ -40,8 +37,6 @@ pub(crate) static VIEWS: Views = Views {
     navigation: Navigation::new,
     messages: list_current,
     work: list_work,
-    verdicts: views::note_feed::list_verdicts,
-    reversals: list_reversals,
     finding_uses: views::finding_uses::list_uses,
     overview: overview::build_overview,
     hypothesis_details: overview::describe_hypotheses,

@@ -129,16 +129,16 @@ const listNoteEntries = (html) => [...html.matchAll(/<article[^>]*>/g)].filter((
 
 test("a retraction and a ruling are entries of the note at their own time, also at an earlier time", async () => {
   const { send, retract, readPage } = await investigate("News");
-  const before = ["N-1", "ruled-out-H-2", "F-3", "F-2", "F-1"];
+  const before = ["root-cause-H-1", "N-1", "ruled-out-H-2", "F-3", "F-2", "F-1"];
   assert.deepEqual(listNoteEntries(await readPage("")), before);
   await retract();
   await send("write-paragraph", { text: "We look again." });
   const overview = await readPage("");
   assert.deepEqual(listNoteEntries(overview), ["N-2", "R-1", ...before]);
-  assert.match(readPart(overview, 'id="R-1"', "</article>"), /Retracted by Ada.*A broker is gone for good\..*F-1.*Why: One scrape does not show that\..*E-2.*the 4 items/s);
-  assert.match(readPart(overview, 'id="ruled-out-H-2"', "</article>"), /Ruled out by Ada.*The network is slow\..*Why: The scrapes were answered\..*F-3/s);
+  assert.match(readPart(overview, 'id="R-1"', "</article>"), /Ada retracted at.*A broker is gone for good\..*F-1.*One scrape does not show that\..*E-2.*the 4 items/s);
+  assert.match(readPart(overview, 'id="ruled-out-H-2"', "</article>"), /Ada ruled out at.*The network is slow\..*The scrapes were answered\..*F-3/s);
   assert.match(readPart(overview.slice(overview.indexOf('id="F-1"')), "<s>", "</s>"), /A broker is gone for good/);
-  assert.deepEqual(listNoteEntries(await readPage("?notes=2")), ["N-2", "R-1", "N-1"]);
+  assert.deepEqual(listNoteEntries(await readPage("?notes=2")), ["N-2", "R-1"]);
 
   const readAt = async (id) => readPage(`?at=${overview.slice(overview.indexOf(`id="${id}"`)).match(/datetime="([^"]+)"/)[1]}`);
   assert.deepEqual(listNoteEntries(await readAt("R-1")), ["R-1", ...before]);
@@ -167,10 +167,38 @@ test("the preview of a retraction lists what is flagged afterwards", async () =>
   assert.deepEqual(items.flatMap(({ id }) => id ?? []).sort(), dependents.map(({ id }) => id).sort());
 });
 
+test("an edited update keeps its author and its flag, and is retracted over REST", async () => {
+  const { slug, call, send, retract, readPage } = await investigate("Edited");
+  await send("write-paragraph", { text: "Restart it because of F-1" });
+  await retract();
+  const { version } = await call("/items/N-2");
+  await server.ben.send("revise-paragraph", { slug, paragraph: "N-2", bases: String(version), text: "Restart it, because of F-1" });
+  const { author, edited_by: editors, retracted_dependencies: claims } = await call("/items/N-2");
+  assert.deepEqual([author, editors, claims], ["Ada", ["Ben"], ["F-1"]]);
+  assert.match(readPart(await readPage(""), 'id="N-2"', "</article>"), /Ada at \d\d:\d\d, edited by Ben.*Depends on a retracted claim/s);
+
+  await send("write-paragraph", { text: "We wait for the restart (N-2)." });
+  assert.deepEqual((await retract("N-2")).dependents.map(({ id }) => id), ["N-3"]);
+  assert.equal((await call("/items/N-2")).status, "retracted");
+  assert.match(await (await ada.get(`/i/${slug}/N-2`)).text(), /<s>.*Restart it, because of.*<\/s>/s);
+});
+
+test("editing one text of the summary leaves the flag on another, which saving it unchanged confirms", async () => {
+  const { send, retract, readPage } = await investigate("Summary");
+  const texts = { status: "It is gone (F-1).", impact: "Orders fail.", next_step: "Wait." };
+  await send("update-summary", texts);
+  await retract();
+  const isFlagged = async () => /Depends on a retracted claim/.test(readDialog(await readPage("?dialog=summary")));
+  await send("update-summary", { ...texts, impact: "All orders fail." });
+  assert.equal(await isFlagged(), true);
+  await send("update-summary", { ...texts, impact: "All orders fail." });
+  assert.equal(await isFlagged(), false);
+});
+
 test("a hypothesis that is marked as only a trigger is an entry of the note", async () => {
   const { send, readPage } = await investigate("Demoted");
   await send("demote-hypothesis", { hypothesis: "H-1", why: "The stop only set it off (F-2)." });
   const overview = await readPage("");
   assert.equal(listNoteEntries(overview)[0], "ruled-out-H-1");
-  assert.match(readPart(overview, 'id="ruled-out-H-1"', "</article>"), /Trigger only by Ada.*Why: The stop only set it off/s);
+  assert.match(readPart(overview, 'id="ruled-out-H-1"', "</article>"), /Ada marked as only a trigger at.*The stop only set it off/s);
 });

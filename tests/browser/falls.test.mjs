@@ -84,7 +84,7 @@ test("the dialog lists what rests on a finding, and its retraction tops the note
 
   const newest = other.page.locator(".note-entry").first();
   await newest.getByText("The counter includes retries.").waitFor();
-  assert.match(await newest.innerText(), /^Retracted.*F-27.*Why:/s);
+  assert.match(await newest.innerText(), /retracted at.*F-27.*The counter includes retries/s);
   await other.page.locator("#F-27 s").waitFor();
   assert.deepEqual(await findBarriers(other.page), []);
   await Promise.all([context.close(), other.context.close()]);

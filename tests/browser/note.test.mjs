@@ -91,7 +91,12 @@ test("the note expands to full width and reaches its first entry", async () => {
   await page.getByRole("region", { name: "Summary" }).waitFor({ state: "hidden" });
   assert.ok((await page.locator("#note").boundingBox()).width > 1100);
   await page.locator("#note .checked.confirmed").first().waitFor();
-  await page.getByRole("link", { name: "Show earlier entries" }).click();
+  const earlier = page.getByRole("link", { name: "Show earlier entries" });
+  while (await earlier.count()) {
+    const label = await earlier.innerText();
+    await earlier.click();
+    await page.getByRole("link", { name: label, exact: true }).waitFor({ state: "detached" });
+  }
   await page.locator("#N-1").waitFor();
   await chooseFromNoteMenu(page, "Back to the overview");
   await page.getByRole("region", { name: "Summary" }).waitFor();

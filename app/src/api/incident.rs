@@ -95,25 +95,39 @@ pub async fn update_summary(
     #[server(default)] impact: String,
     #[server(default)] next_step: String,
 ) -> Result<CommandResult, ApiError> {
+    use ledger::model::state::AuthoredText;
+    use ledger::rules::retraction_impact::RetractionImpact;
+    use ledger::rules::stale::{check_live_summary, describe_retractions};
     let state = super::load_snapshot(&slug, None).await?.state;
-    let stale = ledger::rules::stale::check_live_summary(&state);
-    // Saving an outdated text as it is confirms it. A form sends its line breaks as CRLF.
-    let needs_saving = |typed: &str, written: Option<&str>, warning: Option<String>| {
-        warning.is_some() || !typed.trim().lines().eq(written.unwrap_or_default().lines())
+    let stale = check_live_summary(&state);
+    let retractions = RetractionImpact::of(&state);
+    let written_impact = state.impact.last().map(AsRef::as_ref);
+    let written_status = state.stand.last().map(AsRef::as_ref);
+    // A form sends its line breaks as CRLF.
+    let is_edited = |typed: &str, written: Option<&AuthoredText>| {
+        !typed.trim().lines().eq(written.map_or("", |written| &written.text).lines())
+    };
+    let has_edit = is_edited(&impact, written_impact)
+        || is_edited(&status, written_status)
+        || is_edited(&next_step, state.next_step());
+    // Saving an outdated text as it is confirms it, but editing one text must not clear the flag
+    // that a retraction left on another.
+    let needs_saving = |typed: &str, written: Option<&AuthoredText>, warning: Option<String>| {
+        let flag = written.and_then(|written| describe_retractions(&state, &retractions, written));
+        is_edited(typed, written) || (warning.is_some() && !(has_edit && flag.is_some()))
     };
     let mut commands = Vec::new();
-    if needs_saving(&impact, state.impact.last().map(|last| last.text.as_str()), stale.impact) {
+    if needs_saving(&impact, written_impact, stale.impact) {
         commands.push(Command::Note(NoteCommand::WriteImpact { text: impact }));
     }
-    if needs_saving(&status, state.stand.last().map(|last| last.text.as_str()), stale.status) {
+    if needs_saving(&status, written_status, stale.status) {
         commands.push(Command::Note(NoteCommand::WriteStatus { text: status }));
     }
-    let written = state.next_step().map(|written| written.text.as_str());
-    if needs_saving(&next_step, written, stale.next_step) {
+    if needs_saving(&next_step, state.next_step(), stale.next_step) {
         commands.push(Command::Incident(IncidentCommand::SetNextStep { text: next_step }));
     } else if commands.is_empty() {
         // This records nothing, but refuses somebody who may not send the form.
-        let unchanged = written.unwrap_or_default().to_owned();
+        let unchanged = state.next_step().map(|written| written.text.clone()).unwrap_or_default();
         commands.push(Command::Incident(IncidentCommand::SetNextStep { text: unchanged }));
     }
     execute(slug, command_id, commands).await

@@ -4,7 +4,7 @@ use super::charts::ChartStatus;
 use super::codec::Text;
 use crate::markup::fragments::{RelatedScreen, Room};
 use evidence::time::Micros;
-use ledger::id::{FindingId, HypothesisId, Slug};
+use ledger::id::{HypothesisId, Slug};
 use ledger::model::event::Pin;
 use ledger::rules::drafts::Drafts;
 use leptos::prelude::*;
@@ -14,7 +14,6 @@ use service_types::charts::ChartCards;
 use service_types::error::ApiError;
 use service_types::records::Page;
 use views::overview::{HypothesisDetails, Overview};
-use views::reversal::Reversals;
 use views::work::Work;
 
 /// Stands for the origin of links, which only the browser knows. It is a Unicode noncharacter.
@@ -38,10 +37,6 @@ pub struct OverviewData {
     pub(crate) drafts: Drafts,
     #[serde(default)]
     pub(crate) work: Vec<Work>,
-    #[serde(default)]
-    pub(crate) verdicts: Vec<(FindingId, String)>,
-    #[serde(default)]
-    pub(crate) reversals: Reversals,
     #[serde(default)]
     pub(crate) related: RelatedScreen,
 }
@@ -83,8 +78,6 @@ pub(crate) async fn load_overview_screen(
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: views::chat::chat_copy(state, slug, ORIGIN_PLACEHOLDER),
         drafts: views::overview::offer_drafts(state),
-        verdicts: views::note_feed::list_verdicts(state, notes),
-        reversals: views::reversal::list_reversals(state, &snapshot.names, viewer, notes),
         work: views::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
         hypothesis_details: views::overview::describe_hypotheses(state, &snapshot.names),

@@ -3,7 +3,6 @@
 pub(crate) mod composer;
 pub(crate) mod dialogs;
 pub(crate) mod entry;
-pub(crate) mod feed;
 pub(crate) mod list;
 pub(crate) mod paragraph;
 pub(crate) mod suggestions;

@@ -16,7 +16,7 @@ use ledger::id::{
 };
 use ledger::model::authoring::SectionKey;
 use ledger::model::command::ReportField;
-use ledger::model::event::{CitationKind, Cite, Milestone, Part};
+use ledger::model::event::{Cite, Milestone, Part};
 use ledger::model::publication::Place;
 use ledger::model::state::State;
 use ledger::rules::action_status::pending_actions;
@@ -227,7 +227,7 @@ fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
         let is_printed = has_timeline
             && rows.iter().all(|choice| choice.is_shown || choice.row != entry.id.to_string());
         // An entry's citations cover its whole text.
-        if is_printed && !entry.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
+        if is_printed && !entry.cites.iter().any(Cite::is_support) {
             check_section(state, Place::Thing(entry.id.into()), &entry.text, &[], lints);
         }
         check_dependencies(impact, entry.id.into(), lints);

@@ -5,9 +5,11 @@ use super::format::{describe_retraction, format_time};
 use super::references::add_cautions;
 use super::sections::{prose, section};
 use super::{Block, Document};
+use ledger::id::ActorId;
 use ledger::model::actor::Names;
 use ledger::model::state::{Paragraph, State};
 use ledger::text::escape_markdown;
+use views::note::{has_conflict, list_editors};
 
 /// The running note as a document. It names the suppliers of evidence who are in `names`.
 pub fn running_note_with_names(state: &State, names: &Names) -> Option<Document> {
@@ -38,7 +40,7 @@ pub(super) fn list_paragraphs(state: &State, names: &Names) -> Vec<Block> {
 
 /// Conflicting edits give more than one version. A retracted note names no author.
 fn render_paragraph(state: &State, names: &Names, paragraph: &Paragraph) -> Vec<Block> {
-    let (time, by) = (format_time(paragraph.written.at), &paragraph.written.by);
+    let time = format_time(paragraph.written.at);
     let current =
         paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
     let blocks = current.map(|version| match state.retraction_of(paragraph.id) {
@@ -46,12 +48,28 @@ fn render_paragraph(state: &State, names: &Names, paragraph: &Paragraph) -> Vec<
             prose(format!("*{time}*\n{}", describe_retraction(&version.text, retraction)))
         }
         None => {
-            let author = names.0.get(by).map_or(role(state, by), |known| known.name.as_str());
+            let writers = name_writers(state, names, paragraph);
+            let is_conflict = has_conflict(state, paragraph) && !state.predates_editor();
+            let conflict = if is_conflict { " **(Conflicting edit)**" } else { "" };
             let mark = mark_unverified_zero(state, paragraph);
-            prose(format!("*{time}, {}*{mark}\n\n{}", escape_markdown(author), version.text))
+            prose(format!("*{time}, {writers}*{conflict}{mark}\n\n{}", version.text))
         }
     });
     blocks.collect()
+}
+
+/// Such as `Ada, edited by Ben`, as Markdown. Whoever is not in `names` is named by their role.
+fn name_writers(state: &State, names: &Names, paragraph: &Paragraph) -> String {
+    let name = |id: &ActorId| {
+        escape_markdown(names.0.get(id).map_or(role(state, id), |known| known.name.as_str()))
+    };
+    let editors: Vec<String> = list_editors(paragraph).into_iter().map(name).collect();
+    let author = name(&paragraph.written.by);
+    // A version that was published without the editors is rebuilt without them.
+    if editors.is_empty() || state.predates_editor() {
+        return author;
+    }
+    format!("{author}, edited by {}", editors.join(" and "))
 }
 
 /// Empty unless the paragraph rests on a zero without a control. A version that was published without

@@ -31,8 +31,6 @@ pub struct ClaimContext {
 /// A member, and their findings in one stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Author {
-    #[serde(default)]
-    pub id: Option<ActorId>,
     pub name: String,
     /// The stream's name.
     pub stream: String,
@@ -159,7 +157,6 @@ fn list_authors(state: &State, names: &Names) -> Vec<Author> {
         groups.entry((&finding.recorded.by, &finding.stream)).or_default().push(finding.id);
     }
     let to_author = |((actor, key), findings): ((&ActorId, &StreamKey), Vec<FindingId>)| Author {
-        id: Some(actor.clone()),
         name: name_author(names, actor),
         stream: state.stream(key).map_or(&key.0, |stream| &stream.name).clone(),
         findings,

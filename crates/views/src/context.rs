@@ -1,6 +1,6 @@
 //! Context and helpers shared by all view builders.
 
-use crate::chip::{Chips, ItemStatus, chip_of, item_status};
+use crate::chip::{Chips, ItemStatus, chip_of, item_status, newest_head};
 use crate::item_title::item_title;
 use crate::parts::{
     Attribution, CorroborationView, EvidenceLine, Person, ResultDisplay, ResultKind, RetractionRow,
@@ -8,16 +8,18 @@ use crate::parts::{
 };
 use evidence::reading::{Headline, Outcome, RemarkLevel};
 use ledger::id::{ActorId, AnyId, EvidenceId, FindingId, StreamKey};
-use ledger::model::actor::Names;
+use ledger::model::actor::{Names, SYSTEM_ACTOR};
 use ledger::model::event::{CitationKind, Cite};
 use ledger::model::state::{Evidence, EvidenceKind, Finding, Progress, Retraction, Stamp, State};
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::{Absence, Corroboration, absence_of};
-use ledger::text::{Prose, citations, code_span, one_line};
+use ledger::text::{Prose, abridge, citations, code_span, one_line};
 use std::collections::BTreeSet;
 
 /// The longest title of a chart, in characters.
 const MAX_TITLE_CHARS: usize = 160;
+/// A note can be pages long, so it is quoted by its first few sentences.
+const MAX_NOTE_CHARS: usize = 300;
 
 pub struct ViewContext<'a> {
     pub(super) state: &'a State,
@@ -39,6 +41,7 @@ impl<'a> ViewContext<'a> {
                 Some(name) if name.by_link && name.agent => format!("{} (agent)", name.name),
                 Some(name) if name.by_link => format!("{} (guest)", name.name),
                 Some(name) => name.name.clone(),
+                None if id.0 == SYSTEM_ACTOR => "Inquest".to_owned(),
                 None => id.0.clone(),
             },
             by_link: known.is_some_and(|name| name.by_link),
@@ -207,6 +210,10 @@ pub fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&StreamKey
         AnyId::MomentId(id) => {
             state.moments.get(&id).map(|entry| (entry.text.clone(), entry.stream.as_ref()))
         }
+        AnyId::ParagraphId(id) => {
+            let text = &newest_head(state.paragraphs.get(&id)?)?.text;
+            Some((abridge(text, MAX_NOTE_CHARS), None))
+        }
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|record| {
             let display = describe_result(state, record);
             let result = display.headline.rounded().phrase();
@@ -223,7 +230,6 @@ pub fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&StreamKey
         }),
         AnyId::QuestionId(_)
         | AnyId::RetractionId(_)
-        | AnyId::ParagraphId(_)
         | AnyId::PredictionId(_)
         | AnyId::ContradictionId(_)
         | AnyId::ActionId(_)

@@ -32,6 +32,22 @@ impl OtherFinding {
 
 /// For example, `Cause in “Lock convoy”`, `Rules out “Slow disk”` and `Supports “GC” (ruled out)`.
 pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
+    let LinkedUses { mut uses, supported } = list_linked_uses(state, id);
+    for result in list_test_results(state, id, &supported) {
+        if !uses.contains(&result) {
+            uses.push(result);
+        }
+    }
+    uses
+}
+
+/// What somebody used a finding for, apart from answering tests.
+pub(super) struct LinkedUses {
+    pub(super) uses: Vec<String>,
+    supported: BTreeSet<HypothesisId>,
+}
+
+pub(super) fn list_linked_uses(state: &State, id: FindingId) -> LinkedUses {
     let mut uses: Vec<_> =
         state.describes_impact(id).then(|| "Impact".to_owned()).into_iter().collect();
     let mut supported = BTreeSet::new();
@@ -59,12 +75,7 @@ pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
             None => support,
         });
     }
-    for result in list_test_results(state, id, &supported) {
-        if !uses.contains(&result) {
-            uses.push(result);
-        }
-    }
-    uses
+    LinkedUses { uses, supported }
 }
 
 /// What the finding said as the answer to tests, such as `Agrees with “Lock convoy”`. That it agrees

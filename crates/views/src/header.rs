@@ -1,8 +1,8 @@
 //! The header shown on every page of an incident.
 
-use crate::chip::newest_head;
 use crate::context::ViewContext;
 use crate::hypothesis_standing::needs_answer;
+use crate::note::has_conflict;
 use crate::parts::{Attribution, Person};
 use crate::question_status::find_request;
 use evidence::time::Micros;
@@ -217,11 +217,7 @@ pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
             AnyId::HypothesisId(id) => {
                 state.hypotheses.get(id).map(|hypothesis| &hypothesis.noted.by)
             }
-            AnyId::ParagraphId(id) => state
-                .paragraphs
-                .get(id)
-                .and_then(|paragraph| newest_head(paragraph))
-                .map(|head| &head.stamp.by),
+            AnyId::ParagraphId(id) => state.paragraphs.get(id).map(|note| &note.written.by),
             AnyId::MomentId(id) => state.moments.get(id).map(|entry| &entry.recorded.by),
             // Whoever last vouched for it must think again before it is done.
             AnyId::ActionId(id) => {
@@ -238,7 +234,7 @@ pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
             .versions
             .iter()
             .filter(|version| paragraph.heads.contains(&version.stamp.seq));
-        paragraph.heads.len() > 1 && heads.any(|head| head.stamp.by == *context.viewer)
+        has_conflict(state, paragraph) && heads.any(|head| head.stamp.by == *context.viewer)
     });
     NeedsYou {
         questions: unseen.map(|question| question.id).collect(),

@@ -97,6 +97,8 @@ pub enum Kind {
     ReportSuggestions,
     /// A member asks the coordinator for a stream.
     StreamRequest,
+    /// Somebody else edited the viewer's note.
+    NoteEdited,
 }
 
 impl Kind {
@@ -171,7 +173,7 @@ fn find_resolution_seq(state: &State) -> Option<u64> {
 /// Whether the task already says what the news would.
 fn repeats(state: &State, news: &Message, task: &Message) -> bool {
     match (news.kind, task.kind, task.item) {
-        (Kind::Mention, ..) => news.item == task.item && news.seq == task.seq,
+        (Kind::Mention | Kind::NoteEdited, ..) => news.item == task.item && news.seq == task.seq,
         (Kind::RuledOut, Kind::Contradiction, _) => news.item == task.item,
         (Kind::Reopened, Kind::DisputedAnswer, Some(AnyId::QuestionId(test))) => {
             let tested = state.questions.get(&test).and_then(|question| question.refutes);

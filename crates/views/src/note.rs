@@ -6,7 +6,7 @@ use crate::parts::{Attribution, Person, RetractionSummary, RetractionWarning, St
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, FindingId, ParagraphId};
 use ledger::model::actor::Names;
-use ledger::model::state::{Finding, Paragraph, State, Version};
+use ledger::model::state::{Finding, Paragraph, Pass, Stamp, State, Version};
 use ledger::text::Prose;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -21,7 +21,7 @@ pub struct NoteView {
     pub chips: Chips,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PassView {
     /// The pass number, starting at 1; 0 before the first pass.
     pub number: u32,
@@ -34,11 +34,30 @@ pub struct PassView {
     pub entries: Vec<NoteEntry>,
 }
 
+impl PassView {
+    /// The pass without its entries.
+    pub(super) fn of(pass: &Pass) -> Self {
+        let ended = pass.ended.as_ref().map(|ended| {
+            let texts = [&ended.believed, &ended.fell, &ended.next];
+            (ended.stamp.at, texts.map(|text| Prose(text.clone())))
+        });
+        Self {
+            number: pass.number,
+            title: pass.title.clone(),
+            started: Some(pass.started.at),
+            ended,
+            entries: Vec::new(),
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NoteEntry {
     /// `N-9` or `F-12`.
     pub id: AnyId,
     pub voice: Author,
+    /// The names of those who edited it, apart from its author.
+    pub editors: Vec<String>,
     /// When it was first recorded.
     pub at: Micros,
     /// The current text; in a conflict, the newest head.
@@ -70,7 +89,7 @@ pub struct CommentView {
 pub enum Author {
     /// Findings are attributed to their stream.
     Stream(StreamLink),
-    /// Paragraphs are attributed to their latest editor.
+    /// Paragraphs are attributed to whoever first wrote them.
     Person(Person),
 }
 
@@ -100,48 +119,11 @@ pub fn note(state: &State, names: &Names, viewer: &ActorId) -> NoteView {
     build_note(&ViewContext::new(state, names, viewer), usize::MAX)
 }
 
-/// The newest `limit` entries, newest first. The finding that was retracted last follows them, unless
-/// it is among them.
-pub fn list_latest_entries(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    limit: usize,
-) -> Vec<NoteEntry> {
-    let context = ViewContext::new(state, names, viewer);
-    let passes = build_note(&context, limit).passes.into_iter();
-    let mut entries: Vec<_> = passes.flat_map(|pass| pass.entries.into_iter().rev()).collect();
-    let retracted =
-        state.retractions.values().rev().find_map(|retraction| match retraction.claim {
-            AnyId::FindingId(id) => state.findings.get(&id),
-            _ => None,
-        });
-    let older =
-        retracted.filter(|finding| entries.iter().all(|entry| entry.id != finding.id.into()));
-    entries.extend(older.map(|finding| finding_entry(&context, finding)));
-    entries
-}
-
 /// Builds the newest `limit` entries of the note and omits older passes.
 pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
     let state = context.state;
-    let mut passes: BTreeMap<u32, PassView> = BTreeMap::new();
-    for pass in &state.passes {
-        let ended = pass.ended.as_ref().map(|ended| {
-            (
-                ended.stamp.at,
-                [&ended.believed, &ended.fell, &ended.next].map(|text| Prose(text.clone())),
-            )
-        });
-        let view = PassView {
-            number: pass.number,
-            title: pass.title.clone(),
-            started: Some(pass.started.at),
-            ended,
-            entries: Vec::new(),
-        };
-        passes.entry(pass.number).or_insert(view);
-    }
+    let mut passes: BTreeMap<u32, PassView> =
+        state.passes.iter().map(|pass| (pass.number, PassView::of(pass))).collect();
     // IDs are assigned in recording order, so the last ones are the newest.
     let findings = state.findings.values().rev().take(limit);
     let findings =
@@ -166,13 +148,7 @@ pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
             EntrySource::Paragraph(paragraph) => paragraph_entry(context, paragraph),
         };
         collect_ids(&entry, &mut referenced);
-        let untitled_pass = || PassView {
-            number: pass,
-            title: String::new(),
-            started: None,
-            ended: None,
-            entries: Vec::new(),
-        };
+        let untitled_pass = || PassView { number: pass, ..PassView::default() };
         passes.entry(pass).or_insert_with(untitled_pass).entries.push(entry);
     }
     for (_, texts) in passes.values().filter_map(|pass| pass.ended.as_ref()) {
@@ -186,7 +162,7 @@ pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
         conflicts: state
             .paragraphs
             .values()
-            .filter(|paragraph| paragraph.heads.len() > 1)
+            .filter(|paragraph| has_conflict(state, paragraph))
             .map(|paragraph| paragraph.id)
             .collect(),
         chips: context.chips(&referenced),
@@ -225,10 +201,32 @@ enum EntrySource<'a> {
     Paragraph(&'a Paragraph),
 }
 
-fn finding_entry(context: &ViewContext<'_>, finding: &Finding) -> NoteEntry {
+/// Whether concurrent edits await a merge. Those of a retracted note no longer matter.
+pub fn has_conflict(state: &State, paragraph: &Paragraph) -> bool {
+    paragraph.heads.len() > 1 && !state.is_retracted(paragraph.id)
+}
+
+/// Those who edited a note, apart from its author, in the order of their first edits.
+pub fn list_editors(paragraph: &Paragraph) -> Vec<&ActorId> {
+    list_others(&paragraph.written, paragraph.versions.iter().map(|version| &version.stamp))
+}
+
+fn list_others<'a>(written: &Stamp, edits: impl Iterator<Item = &'a Stamp>) -> Vec<&'a ActorId> {
+    let mut editors = Vec::new();
+    for edit in edits {
+        if edit.by != written.by && !editors.contains(&&edit.by) {
+            editors.push(&edit.by);
+        }
+    }
+    editors
+}
+
+pub(super) fn finding_entry(context: &ViewContext<'_>, finding: &Finding) -> NoteEntry {
     let latest_seq = finding.amended.last().map_or(finding.recorded.seq, |(stamp, ..)| stamp.seq);
+    let editors = list_others(&finding.recorded, finding.amended.iter().map(|(stamp, ..)| stamp));
     NoteEntry {
         id: finding.id.into(),
+        editors: editors.into_iter().map(|editor| context.person(editor).name).collect(),
         voice: Author::Stream(context.stream_link(&finding.stream)),
         at: finding.recorded.at,
         text: Prose(finding.text.clone()),
@@ -242,25 +240,25 @@ fn finding_entry(context: &ViewContext<'_>, finding: &Finding) -> NoteEntry {
     }
 }
 
-fn paragraph_entry(context: &ViewContext<'_>, paragraph: &Paragraph) -> NoteEntry {
+pub(super) fn paragraph_entry(context: &ViewContext<'_>, paragraph: &Paragraph) -> NoteEntry {
     let head = newest_head(paragraph);
     let heads =
         || paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
+    let editors = list_editors(paragraph).into_iter();
     NoteEntry {
         id: paragraph.id.into(),
-        voice: Author::Person(
-            context.person(&head.map_or(&paragraph.written, |version| &version.stamp).by),
-        ),
+        voice: Author::Person(context.person(&paragraph.written.by)),
+        editors: editors.map(|editor| context.person(editor).name).collect(),
         at: paragraph.written.at,
         text: Prose(head.map(|version| version.text.clone()).unwrap_or_default()),
-        fallen: None,
+        fallen: context.retraction_summary(paragraph.id),
         marked: context.impact.for_item(paragraph.id.into()),
         sharpened: head
             .map(|version| context.amended_since(&version.cites, version.stamp.seq))
             .unwrap_or_default(),
         versions: count(paragraph.versions.len()),
         bases: paragraph.heads.clone(),
-        conflict: if paragraph.heads.len() > 1 {
+        conflict: if has_conflict(context.state, paragraph) {
             heads().map(|version| version_view(context, version)).collect()
         } else {
             Vec::new()
@@ -289,7 +287,7 @@ fn version_view(context: &ViewContext<'_>, version: &Version) -> VersionView {
     }
 }
 
-fn collect_ids(entry: &NoteEntry, referenced: &mut ReferencedIds) {
+pub(super) fn collect_ids(entry: &NoteEntry, referenced: &mut ReferencedIds) {
     referenced.ids(&[entry.id]);
     referenced.text(&entry.text);
     for version in &entry.conflict {

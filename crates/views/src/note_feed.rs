@@ -1,17 +1,25 @@
 //! The running note as one list, newest first.
+//!
+//! It tells the whole story: updates, findings, answers, tests, rulings, retractions, the marked
+//! cause and the actions. Each entry says who did what, and stands where that event was recorded.
+
+mod actions;
+mod answers;
+mod hypotheses;
 
 use crate::chip::Chips;
 use crate::context::{ReferencedIds, ViewContext};
-use crate::finding_uses::list_uses;
-use crate::note::{NoteEntry, NoteView, PassView, build_note};
-use evidence::time::Micros;
-use ledger::id::{AnyId, FindingId, PredictionId};
-use ledger::model::event::Score;
-use ledger::model::state::State;
-use ledger::rules::score_of;
+use crate::finding_uses::list_linked_uses;
+use crate::hypothesis_board::HypothesisStatus;
+use crate::note::{NoteEntry, PassView, collect_ids, finding_entry, paragraph_entry};
+use crate::parts::{Attribution, ItemLink, count};
+use crate::reversal::{Reversal, describe_retraction};
+use ledger::id::AnyId;
+use ledger::model::state::{Finding, Paragraph, Stamp};
+use ledger::rules::action_status::ActionStatus;
 use ledger::text::{Prose, abridge, escape_markdown, lead};
 use serde::{Deserialize, Serialize};
-use std::mem::take;
+use std::cmp::Reverse;
 
 /// Longer entries are folded.
 const MAX_FINDING_CHARS: usize = 160;
@@ -22,8 +30,9 @@ const MAX_FOLDED_CHARS: usize = 60;
 const MAX_FOLDED_NOTE_CHARS: usize = 240;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NoteFeed {
-    pub rows: Vec<NoteRow>,
+pub struct Feed {
+    /// Newest first.
+    pub rows: Vec<FeedRow>,
     /// Number of older entries omitted.
     pub older: u32,
     pub chips: Chips,
@@ -31,86 +40,263 @@ pub struct NoteFeed {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum NoteRow {
+pub enum FeedRow {
     /// A heading. The pass's entries follow as rows of their own.
     Pass(PassView),
-    Entry(Box<NoteEntry>),
-    Prediction {
-        id: PredictionId,
-        at: Micros,
-        text: Prose,
-        score: Option<Score>,
-    },
+    Entry(Box<FeedEntry>),
 }
 
-impl NoteRow {
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FeedEntry {
+    /// The entry's URL fragment.
+    pub anchor: String,
+    pub recorded: Attribution,
+    /// The words between the name and the time, such as `answered in Metrics`. Empty for an update.
+    pub deed: String,
+    /// The question that it answers.
+    pub question: Option<Prose>,
+    pub content: Content,
+    /// What it means, such as `Rules out “Slow disk”`, each in plain text.
+    pub remarks: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Content {
+    Written(Box<Written>),
+    News(Box<News>),
+}
+
+/// An update or a finding, which can be edited and retracted in the note.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Written {
+    pub entry: NoteEntry,
+    /// What stands for a long text until it is unfolded: its title, or else its start.
+    pub folded: Option<Prose>,
+    /// The open contradictions and disputes about it.
+    pub objections: Vec<ItemLink>,
+}
+
+/// What became of an item that has its controls elsewhere.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct News {
+    pub item: AnyId,
+    pub text: Prose,
+    /// Whether the text is a retracted claim.
+    pub is_struck: bool,
+    /// May be empty.
+    pub reason: Prose,
+    /// The items to cite after the text and the reason.
+    pub sources: Vec<AnyId>,
+    pub verdict: Option<Verdict>,
+    /// Why it should not be relied on, in plain text. The frame has the flags of hypotheses and actions.
+    pub warning: Option<String>,
+    pub review: Option<ItemLink>,
+}
+
+/// What followed an action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Verdict {
+    /// Chooses the colour and the icon.
+    pub status: ActionStatus,
+    /// Such as `Helped (still failing)`.
+    pub label: String,
+}
+
+impl FeedRow {
     /// The row's URL fragment.
     pub fn anchor(&self) -> String {
         match self {
             Self::Pass(pass) => format!("pass-{}", pass.number),
-            Self::Entry(entry) => entry.id.to_string(),
-            Self::Prediction { id, .. } => id.to_string(),
+            Self::Entry(entry) => entry.anchor.clone(),
+        }
+    }
+
+    /// `None` for the heading of a pass.
+    pub fn as_entry(&self) -> Option<&FeedEntry> {
+        match self {
+            Self::Pass(_) => None,
+            Self::Entry(entry) => Some(entry),
         }
     }
 }
 
-impl NoteFeed {
-    /// Finds the first row that is older than `time` or belongs to an earlier pass.
-    pub fn find_position(&self, time: Micros) -> Option<usize> {
-        let mut is_in_pass = false;
-        self.rows.iter().position(|row| match row {
-            NoteRow::Pass(_) if is_in_pass => true,
-            NoteRow::Pass(pass) => {
-                is_in_pass = pass.started.is_none_or(|started| started <= time);
-                false
+impl Feed {
+    /// Newest first, without the headings of passes.
+    pub fn list_entries(&self) -> impl DoubleEndedIterator<Item = &FeedEntry> {
+        self.rows.iter().filter_map(FeedRow::as_entry)
+    }
+}
+
+impl FeedEntry {
+    fn new(recorded: Attribution, anchor: String, deed: &str, content: Content) -> Self {
+        let (deed, remarks) = (deed.to_owned(), Vec::new());
+        Self { anchor, recorded, deed, question: None, content, remarks }
+    }
+
+    fn collect_ids(&self, referenced: &mut ReferencedIds) {
+        if let Some(question) = &self.question {
+            referenced.text(question);
+        }
+        match &self.content {
+            Content::Written(written) => collect_ids(&written.entry, referenced),
+            Content::News(news) => {
+                referenced.ids(&[news.item]);
+                referenced.ids(&news.sources);
+                referenced.text(&news.text);
+                referenced.text(&news.reason);
             }
-            NoteRow::Entry(entry) => entry.at <= time,
-            NoteRow::Prediction { at, .. } => *at <= time,
-        })
+        }
     }
 }
 
-impl From<NoteView> for NoteFeed {
-    fn from(note: NoteView) -> Self {
-        let mut rows = Vec::new();
-        for mut pass in note.passes {
-            let entries = take(&mut pass.entries);
-            // An incident that has no passes needs no headings.
-            if pass.number > 0 || !rows.is_empty() {
-                rows.push(NoteRow::Pass(pass));
+impl News {
+    fn new(item: impl Into<AnyId>, text: &str) -> Self {
+        Self {
+            item: item.into(),
+            text: text.into(),
+            is_struck: false,
+            reason: Prose::default(),
+            sources: Vec::new(),
+            verdict: None,
+            warning: None,
+            review: None,
+        }
+    }
+}
+
+impl From<News> for Content {
+    fn from(news: News) -> Self {
+        Self::News(Box::new(news))
+    }
+}
+
+/// An entry that is put into words only if it is among the newest, because a long incident has
+/// thousands and the note is rebuilt after each event.
+struct Candidate<'a> {
+    seq: u64,
+    describe: Box<dyn FnOnce() -> Option<FeedEntry> + 'a>,
+}
+
+impl<'a> Candidate<'a> {
+    fn new(stamp: &Stamp, describe: impl FnOnce() -> Option<FeedEntry> + 'a) -> Self {
+        Self { seq: stamp.seq, describe: Box::new(describe) }
+    }
+}
+
+/// Builds the newest `limit` entries, under the headings of their passes.
+pub fn build_feed(context: &ViewContext<'_>, limit: usize) -> Feed {
+    let mut candidates = list_candidates(context);
+    candidates.sort_by_key(|candidate| Reverse(candidate.seq));
+    let older = count(candidates.len().saturating_sub(limit));
+    let mut shown = candidates.into_iter().take(limit).peekable();
+    let (mut rows, mut referenced) = (Vec::new(), ReferencedIds::default());
+    let passes = &context.state.passes;
+    for pass in passes.iter().rev().map(Some).chain([None]) {
+        let is_exhausted = shown.peek().is_none();
+        if is_exhausted && (older > 0 || pass.is_none()) {
+            break;
+        }
+        // An incident that has no passes needs no headings.
+        if !passes.is_empty() {
+            let heading = pass.map(AsRef::as_ref).map(PassView::of).unwrap_or_default();
+            for text in heading.ended.iter().flat_map(|(_, texts)| texts) {
+                referenced.text(text);
             }
-            rows.extend(entries.into_iter().rev().map(|entry| NoteRow::Entry(Box::new(entry))));
+            rows.push(FeedRow::Pass(heading));
         }
-        Self { rows, older: note.older, chips: note.chips }
-    }
-}
-
-/// Builds the newest `limit` entries, with the predictions that were made between them.
-pub(super) fn build_feed(context: &ViewContext<'_>, limit: usize) -> NoteFeed {
-    let mut feed = NoteFeed::from(build_note(context, limit));
-    for row in &mut feed.rows {
-        if let NoteRow::Entry(entry) = row
-            && let Some(title) = context.state.title(entry.id).filter(|_| is_long(entry))
-        {
-            entry.text.0 = format!("**{}**\n\n{}", escape_markdown(title), entry.text.0);
+        let start = pass.map_or(0, |pass| pass.started.seq);
+        while let Some(candidate) = shown.next_if(|candidate| candidate.seq >= start) {
+            let Some(entry) = (candidate.describe)() else { continue };
+            entry.collect_ids(&mut referenced);
+            rows.push(FeedRow::Entry(Box::new(entry)));
         }
     }
-    let mut referenced = ReferencedIds::default();
-    for prediction in context.state.predictions.values() {
-        let (id, at) = (prediction.id, prediction.sealed.at);
-        let end = (feed.older == 0).then_some(feed.rows.len());
-        let Some(index) = feed.find_position(at).or(end) else { continue };
-        let text = Prose(context.state.describe_prediction(prediction));
-        let score = score_of(context.state, prediction).map(|scored| scored.score);
-        referenced.text(&text);
-        feed.rows.insert(index, NoteRow::Prediction { id, at, text, score });
-    }
-    feed.chips.extend(context.chips(&referenced));
-    feed
+    Feed { rows, older, chips: context.chips(&referenced) }
 }
 
-/// What stands for a long entry until it is unfolded: its title, or else its start.
-pub fn folded_text(entry: &NoteEntry) -> Option<Prose> {
+fn list_candidates<'a>(context: &'a ViewContext<'a>) -> Vec<Candidate<'a>> {
+    let state = context.state;
+    let mut candidates = Vec::new();
+    for note in state.paragraphs.values() {
+        candidates
+            .push(Candidate::new(&note.written, move || Some(describe_update(context, note))));
+    }
+    for finding in state.findings.values() {
+        let describe = move || Some(describe_finding(context, finding));
+        candidates.push(Candidate::new(&finding.recorded, describe));
+    }
+    for retraction in state.retractions.values() {
+        let describe = move || Some(tell_reversal(describe_retraction(context, retraction)?));
+        candidates.push(Candidate::new(&retraction.stamp, describe));
+    }
+    candidates.extend(answers::list(context));
+    candidates.extend(hypotheses::list(context));
+    candidates.extend(actions::list(context));
+    candidates
+}
+
+fn describe_update(context: &ViewContext<'_>, note: &Paragraph) -> FeedEntry {
+    let content = to_content(context, paragraph_entry(context, note));
+    FeedEntry::new(context.attribution(&note.written), note.id.to_string(), "", content)
+}
+
+/// A finding that answers a question is that answer's only entry.
+fn describe_finding(context: &ViewContext<'_>, finding: &Finding) -> FeedEntry {
+    let state = context.state;
+    let question = finding.answers.last().and_then(|id| state.questions.get(id));
+    let stream = context.stream_link(&finding.stream).name;
+    let deed =
+        if question.is_some() { format!("answered in {stream}") } else { format!("in {stream}") };
+    let content = to_content(context, finding_entry(context, finding));
+    let recorded = context.attribution(&finding.recorded);
+    let mut entry = FeedEntry::new(recorded, finding.id.to_string(), &deed, content);
+    entry.question = question.map(|question| answers::word_question(question));
+    if !state.is_retracted(finding.id) {
+        entry.remarks = list_linked_uses(state, finding.id).uses;
+        let result = question.and_then(|question| {
+            answers::find_result(state, question, |answer| answer.finding == Some(finding.id))
+        });
+        entry.remarks.extend(result.filter(|result| !entry.remarks.contains(result)));
+    }
+    entry
+}
+
+fn to_content(context: &ViewContext<'_>, mut entry: NoteEntry) -> Content {
+    let state = context.state;
+    if let Some(title) = state.title(entry.id).filter(|_| is_long(&entry)) {
+        entry.text.0 = format!("**{}**\n\n{}", escape_markdown(title), entry.text.0);
+    }
+    let open = state.list_open_contradictions().filter(|open| open.sides.contains(&entry.id));
+    let objections = open.map(|open| {
+        let label = match open.sides.len() {
+            1 => "Nobody has settled this dispute yet.",
+            _ => "Nobody has explained this contradiction yet.",
+        };
+        ItemLink { item: open.id.into(), label: label.to_owned() }
+    });
+    let objections = objections.collect();
+    Content::Written(Box::new(Written { folded: fold(&entry), objections, entry }))
+}
+
+fn tell_reversal(reversal: Reversal) -> FeedEntry {
+    let deed = match reversal.status {
+        HypothesisStatus::Retracted => "retracted",
+        HypothesisStatus::TriggerOnly => "marked as only a trigger",
+        _ => "ruled out",
+    };
+    let (anchor, review) = (reversal.anchor(), reversal.offer_review());
+    let news = News {
+        is_struck: reversal.retraction.is_some(),
+        reason: reversal.why,
+        sources: reversal.refuted_by,
+        review,
+        ..News::new(reversal.claim, &reversal.text.0)
+    };
+    FeedEntry::new(reversal.recorded, anchor, deed, news.into())
+}
+
+fn fold(entry: &NoteEntry) -> Option<Prose> {
     let text = &entry.text.0;
     let limit = if is_note(entry) { MAX_FOLDED_NOTE_CHARS } else { MAX_FOLDED_CHARS };
     let start = lead(text, limit);
@@ -120,15 +306,6 @@ pub fn folded_text(entry: &NoteEntry) -> Option<Prose> {
     // A title is complete in itself, so it gets no ellipsis.
     let is_title = start.starts_with("**") && start.ends_with("**");
     Some(if is_title { start.into() } else { Prose(abridge(text, limit)) })
-}
-
-/// What each of the newest `limit` findings was used for, such as `Rules out H-2`. Findings without
-/// a use, and retracted ones, are left out.
-pub fn list_verdicts(state: &State, limit: usize) -> Vec<(FindingId, String)> {
-    let newest = state.findings.keys().rev().take(limit);
-    let active = newest.filter(|id| !state.is_retracted(**id));
-    let verdicts = active.map(|id| (*id, list_uses(state, *id).join(" · ")));
-    verdicts.filter(|(_, verdict)| !verdict.is_empty()).collect()
 }
 
 /// A note is written to be read whole, so it may be longer than a finding. Screenshots stay

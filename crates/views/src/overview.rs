@@ -9,7 +9,7 @@ use crate::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use crate::hypothesis_standing::{Standing, needs_answer, remark_on_standing};
 use crate::investigation::{WrittenView, version_view, written_view};
 use crate::item_title::describe_stale_summary;
-use crate::note_feed::{NoteFeed, build_feed};
+use crate::note_feed::{Feed, build_feed};
 use crate::question::{QuestionRow, question_row};
 use crate::work::find_name;
 use ledger::access::team::can_start_solo;
@@ -36,7 +36,7 @@ pub struct Overview {
     pub questions: Vec<QuestionRow>,
     /// Unexplained contradictions, oldest first.
     pub contradictions: Vec<ContradictionRow>,
-    pub note: NoteFeed,
+    pub note: Feed,
     pub actions: Vec<ActionSummary>,
     pub activity: Vec<Activity>,
     /// Previews for the questions and contradictions.

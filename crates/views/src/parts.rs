@@ -36,6 +36,13 @@ pub struct StreamLink {
     pub name: String,
 }
 
+/// A link to an item's page.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemLink {
+    pub item: AnyId,
+    pub label: String,
+}
+
 /// The support for a claim and the opposition to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CorroborationView {

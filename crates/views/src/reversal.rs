@@ -1,28 +1,18 @@
 //! Retractions and ruled-out hypotheses, as entries at the time when they happened.
 //!
 //! A hypothesis that is marked as only a trigger is ruled out as the root cause, so it gets one too.
-//! A ruling follows from the state, so its entry goes when the hypothesis is reopened or retracted.
 
-use crate::chip::Chips;
-use crate::context::{ReferencedIds, ViewContext, claim_text};
+use crate::context::{ViewContext, claim_text};
 use crate::hypothesis_board::HypothesisStatus;
-use crate::parts::{Attribution, StreamLink, count};
-use ledger::id::{ActorId, AnyId, RetractionId};
-use ledger::model::actor::Names;
+use crate::parts::{Attribution, ItemLink, StreamLink, count};
+use ledger::id::{AnyId, RetractionId};
 use ledger::model::state::{Hypothesis, Retraction, Stamp, State};
 use ledger::rules::{explain_ruling_out, ruled_out_at};
 use ledger::text::{Prose, abridge, citations};
 use serde::{Deserialize, Serialize};
 
 /// About three lines of the note. The ID beside a quotation leads to its whole text.
-const MAX_QUOTED_CHARS: usize = 160;
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reversals {
-    /// Newest first.
-    pub entries: Vec<Reversal>,
-    pub chips: Chips,
-}
+pub(super) const MAX_QUOTED_CHARS: usize = 160;
 
 /// The news that a claim no longer holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,50 +40,16 @@ impl Reversal {
     pub fn anchor(&self) -> String {
         self.retraction.map_or_else(|| format!("ruled-out-{}", self.claim), |id| id.to_string())
     }
-}
 
-/// The reversals in the time that the newest `note_limit` entries of the running note cover.
-pub fn list_reversals(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    note_limit: usize,
-) -> Reversals {
-    let context = ViewContext::new(state, names, viewer);
-    let start = find_note_start(state, note_limit);
-    let mut by_seq = Vec::new();
-    for retraction in state.retractions.values().filter(|found| found.stamp.seq > start) {
-        let entry = describe_retraction(&context, retraction);
-        by_seq.extend(entry.map(|entry| (retraction.stamp.seq, entry)));
+    /// `None` unless items are still flagged because of the retraction.
+    pub fn offer_review(&self) -> Option<ItemLink> {
+        let label = match self.dependents {
+            0 => return None,
+            1 => "Review the item that rests on it".to_owned(),
+            dependents => format!("Review the {dependents} items that rest on it"),
+        };
+        Some(ItemLink { item: self.retraction?.into(), label })
     }
-    for hypothesis in state.list_hypotheses() {
-        if let Some(ruling) = find_ruling(state, hypothesis).filter(|found| found.stamp.seq > start)
-        {
-            by_seq.push((ruling.stamp.seq, describe_ruling(&context, hypothesis, &ruling)));
-        }
-    }
-    by_seq.sort_by_key(|(seq, _)| *seq);
-    let entries: Vec<Reversal> = by_seq.into_iter().rev().map(|(_, entry)| entry).collect();
-    let mut referenced = ReferencedIds::default();
-    for entry in &entries {
-        referenced.ids(&[entry.claim]);
-        referenced.ids(&entry.refuted_by);
-        referenced.text(&entry.text);
-        referenced.text(&entry.why);
-    }
-    Reversals { entries, chips: context.chips(&referenced) }
-}
-
-/// The sequence number of the oldest of the note's newest `limit` entries, or 0 if none is left out.
-fn find_note_start(state: &State, limit: usize) -> u64 {
-    if state.findings.len() + state.paragraphs.len() <= limit {
-        return 0;
-    }
-    let findings = state.findings.values().rev().take(limit).map(|finding| finding.recorded.seq);
-    let paragraphs = state.paragraphs.values().rev().take(limit).map(|note| note.written.seq);
-    let mut newest: Vec<u64> = findings.chain(paragraphs).collect();
-    newest.sort_unstable();
-    newest.get(newest.len().saturating_sub(limit)).copied().unwrap_or(state.seq)
 }
 
 pub(super) fn describe_retraction(
@@ -121,13 +77,20 @@ pub(super) struct RulingOut<'a> {
     explanation: String,
 }
 
+impl<'a> RulingOut<'a> {
+    /// The `explanation` is Markdown that ends with a citation of its source.
+    pub(super) fn new(stamp: &'a Stamp, explanation: String) -> Self {
+        Self { status: HypothesisStatus::RuledOut, stamp, explanation }
+    }
+}
+
 pub(super) fn find_ruling<'a>(
     state: &'a State,
     hypothesis: &'a Hypothesis,
 ) -> Option<RulingOut<'a>> {
     if let Some(stamp) = ruled_out_at(state, hypothesis) {
         let explanation = explain_ruling_out(state, hypothesis).unwrap_or_default();
-        return Some(RulingOut { status: HypothesisStatus::RuledOut, stamp, explanation });
+        return Some(RulingOut::new(stamp, explanation));
     }
     let (stamp, why) =
         hypothesis.demoted.as_ref().filter(|_| !state.is_retracted(hypothesis.id))?;

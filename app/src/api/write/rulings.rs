@@ -42,7 +42,7 @@ pub async fn rule_out_hypothesis(
     execute(slug, command_id, batch).await
 }
 
-/// Retracts a finding, timeline entry or piece of evidence, and rules out `hypotheses` for the same
+/// Retracts a finding, note, timeline entry or piece of evidence, and rules out `hypotheses` for the same
 /// reason. `killed_by` lists the refuting evidence or findings, if there are any.
 #[server(prefix = "/rpc", endpoint = "retract-and-rule-out")]
 pub async fn retract_and_rule_out(

@@ -7,7 +7,7 @@ use crate::ui::item::details::{Properties, render_cited_by, render_section};
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_prose;
-use crate::ui::prose::Prose;
+use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, notice};
 use crate::ui::time::short_time;
 use ledger::id::Slug;
@@ -23,6 +23,7 @@ pub(crate) fn render_note(page: ParagraphPage, chips: Signal<Chips>) -> AnyView 
     };
     let mut list = Properties::default();
     list.add("Author", author);
+    list.add("Edited by", entry.editors.join(", "));
     list.add_time("Written", entry.at);
     if page.pass > 0 {
         list.add("Pass", page.pass.to_string());
@@ -30,19 +31,26 @@ pub(crate) fn render_note(page: ParagraphPage, chips: Signal<Chips>) -> AnyView 
     let conflict = (!entry.conflict.is_empty()).then(|| {
         notice(Tone::Warning, "Two people edited this note at once. Edit it to merge them.")
     });
-    let edit = can_write()
-        .then(|| dialog_button("Edit", "button", "edit-note", &[("item", &id.to_string())]));
+    let controls = (can_write() && entry.fallen.is_none()).then(|| {
+        [("Edit", "edit-note"), ("Retract", "retract")]
+            .map(|(label, name)| dialog_button(label, "button", name, &[("item", &id.to_string())]))
+    });
+    let text = if entry.fallen.is_some() {
+        view! { <p class="prose"><s><InlineProse text=entry.text chips/></s></p> }.into_any()
+    } else {
+        checked_prose(entry.text, &[], chips)
+    };
     let url = use_context::<Slug>().map(|slug| format!("/i/{slug}#{id}"));
     let versions = (page.versions.len() > 1).then(|| render_versions(page.versions, chips));
     view! {
         <div class="stack">
             {conflict}
-            {checked_prose(entry.text, &[], chips)}
+            {text}
             {render_unverified_zero(id)}
             {entry.fallen.map(|retraction| render_retraction(retraction, chips))}
             {entry.marked.map(|warning| render_retraction_warning(id, warning, chips))}
             {list.render()}
-            <div class="cluster">{edit} <a class="button" href=url>"Show in the note"</a></div>
+            <div class="cluster">{controls} <a class="button" href=url>"Show in the note"</a></div>
         </div>
         {versions}
         {render_cited_by(page.cited_by, chips)}

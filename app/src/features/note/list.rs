@@ -1,16 +1,16 @@
 //! The running note: a composer, followed by the entries.
 
 use super::composer::{Composer, can_add};
-use super::entry::{Remarks, render_row};
-use super::feed::{Feed, Row};
+use super::entry::{Placement, render_entry, render_pass};
 use super::unread::Unread;
 use crate::api::write::WriteParagraph;
 use crate::format::short_date;
-use crate::live::{Live, live_view};
+use crate::live::Live;
 use crate::ui::dialog::{Overlays, dialog_url};
 use crate::ui::draft::scope_to_account;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::raw_text::TextArea;
@@ -19,12 +19,10 @@ use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
-use ledger::id::FindingId;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use leptos_router::params::ParamsMap;
-use views::contradiction::ContradictionRow;
-use views::note_feed::NoteRow;
+use views::note_feed::{Feed, FeedRow};
 
 const INITIAL_ENTRIES: usize = 20;
 const ENTRIES_PER_STEP: usize = 50;
@@ -44,18 +42,6 @@ pub(crate) fn is_expanded(query: &ParamsMap) -> bool {
 /// A pass that has ended is shown only on request, or at full width.
 fn shows_passes(query: &ParamsMap) -> bool {
     query.get_str("passes").map_or_else(|| is_expanded(query), |choice| choice == "shown")
-}
-
-/// Lets the note below say what each finding was used for and what contradicts it, and keeps that current.
-pub(crate) fn provide_remarks(
-    verdicts: Vec<(FindingId, String)>,
-    contradictions: Memo<Vec<ContradictionRow>>,
-) {
-    let query = use_query_map();
-    let verdicts = live_view(verdicts, move |incident| {
-        Some((incident.views.verdicts)(&incident.state, query.with(note_limit)))
-    });
-    provide_context(Remarks { verdicts, contradictions });
 }
 
 fn url_with(mut query: ParamsMap, name: &'static str, value: &str) -> String {
@@ -83,7 +69,7 @@ pub(crate) fn RunningNote(page: PageContext, feed: Memo<Feed>) -> impl IntoView 
         })
     };
     let rest = move || {
-        let entries = feed.read().rows.iter().filter_map(Row::find_time).count();
+        let entries = feed.read().list_entries().count();
         let href = url_with(query.get(), "note", "full");
         (entries > ENTRIES_IN_BRIEF)
             .then(|| view! { <a class="link note-rest" href=href>"Show the whole note"</a> })
@@ -95,6 +81,17 @@ pub(crate) fn RunningNote(page: PageContext, feed: Memo<Feed>) -> impl IntoView 
         {earlier}
         {rest}
     }
+}
+
+/// The entries of `feed` as the note shows them, but without controls.
+pub(crate) fn render_latest(page: PageContext, feed: Memo<Feed>) -> AnyView {
+    let chips = Signal::from(Memo::new(move |_| feed.read().chips.clone()));
+    let entries = Memo::new(move |_| feed.read().list_entries().cloned().collect::<Vec<_>>());
+    let render = move |entry| {
+        view! { <li class="note-entry">{render_entry(page, entry, chips, Placement::Wall)}</li> }
+    };
+    let items = move || entries.get().into_iter().map(render).collect_view();
+    view! { <ul class="note-latest">{items}</ul> }.into_any()
 }
 
 /// `?edit=N-9` opens the editor for that entry.
@@ -115,7 +112,7 @@ fn Rows(page: PageContext, feed: Memo<Feed>) -> impl IntoView {
     let query = use_query_map();
     let expanded = Memo::new(move |_| query.with(is_expanded));
     let keys = Memo::new(move |previous: Option<&Vec<(String, usize)>>| {
-        let anchors = feed.read().rows.iter().map(Row::anchor).collect();
+        let anchors = feed.read().rows.iter().map(FeedRow::anchor).collect();
         assign_keys(previous.map_or(&[], Vec::as_slice), anchors, past.is_on())
     });
     let shows_passes = Memo::new(move |_| query.with(shows_passes));
@@ -130,7 +127,7 @@ fn Rows(page: PageContext, feed: Memo<Feed>) -> impl IntoView {
             let index = find_index()?;
             let row = feed.read().rows.get(index).cloned()?;
             let is_past_pass =
-                matches!(&row, Row::Note(NoteRow::Pass(pass)) if index > 0 || pass.ended.is_some());
+                matches!(&row, FeedRow::Pass(pass) if index > 0 || pass.ended.is_some());
             (!is_past_pass || shows_passes.get()).then_some(row)
         });
         let new_day = Memo::new(move |_| {
@@ -140,9 +137,22 @@ fn Rows(page: PageContext, feed: Memo<Feed>) -> impl IntoView {
         let is_unread = Memo::new(move |_| {
             row.read().as_ref().is_some_and(|row| unread.contains(&row.anchor()))
         });
+        let mark = move || {
+            is_unread.get().then(|| view! { <span class="sr-only unread-mark">"New"</span> })
+        };
         let content = move || {
-            row.get()
-                .map(|row| render_row(page, row, chips, can_write.get(), expanded.get(), is_unread))
+            let row = row.get()?;
+            let anchor = row.anchor();
+            let placement =
+                Placement::Note { can_write: can_write.get(), is_expanded: expanded.get() };
+            Some(match row {
+                FeedRow::Pass(pass) => render_pass(anchor, pass, chips),
+                FeedRow::Entry(entry) => {
+                    let entry = render_entry(page, *entry, chips, placement);
+                    view! { <article id=anchor class="note-entry">{mark} {entry}</article> }
+                        .into_any()
+                }
+            })
         };
         view! { {move || new_day.get().map(render_day)} {content} }
     };
@@ -151,10 +161,10 @@ fn Rows(page: PageContext, feed: Memo<Feed>) -> impl IntoView {
 }
 
 /// The time of the row at `index`, unless the entry above it is from the same day.
-fn find_new_day(rows: &[Row], index: usize) -> Option<Micros> {
-    let at = rows.get(index)?.find_time()?;
-    let above = rows.get(..index)?.iter().rev().find_map(Row::find_time);
-    above.is_none_or(|above| above.day() != at.day()).then_some(at)
+fn find_new_day(rows: &[FeedRow], index: usize) -> Option<Micros> {
+    let at = rows.get(index)?.as_entry()?.recorded.at;
+    let above = rows.get(..index)?.iter().rev().find_map(FeedRow::as_entry);
+    above.is_none_or(|above| above.recorded.at.day() != at.day()).then_some(at)
 }
 
 fn render_day(at: Micros) -> AnyView {
@@ -222,8 +232,8 @@ pub(crate) fn render_note_menu(page: PageContext, feed: Memo<Feed>) -> AnyView {
     let leads_passes = Memo::new(move |_| page.coordinates() && can_add(page));
     // The newest pass comes first. This is `None` without passes.
     let is_in_pass = Memo::new(move |_| match feed.read().rows.first()? {
-        Row::Note(NoteRow::Pass(pass)) => Some(pass.ended.is_none()),
-        _ => None,
+        FeedRow::Pass(pass) => Some(pass.ended.is_none()),
+        FeedRow::Entry(_) => None,
     });
     let render = move || {
         let query = query.get();

@@ -3,21 +3,18 @@
 //! The browser remembers up to which time the note was read. That time moves on by itself while the
 //! reader watches and has nothing unread, and otherwise only with **Mark as read**.
 
-use super::feed::{Feed, Row};
 use crate::glue::storage;
-use crate::layout::claims::PageClaims;
 use crate::live::Live;
 use crate::ui::dom::find;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
 use evidence::time::Micros;
-use ledger::id::AnyId;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
-use views::note::Author;
-use views::note_feed::NoteRow;
+use views::note_feed::Feed;
+use views::parts::Attribution;
 
 /// An entry that arrives later than this was written while the computer was asleep or offline.
 const MAX_DELAY_SECS: i64 = 60;
@@ -26,15 +23,13 @@ const MAX_DELAY_SECS: i64 = 60;
 pub(super) struct Unread {
     page: PageContext,
     feed: Memo<Feed>,
-    claims: PageClaims,
     /// The anchors of the unread rows. It is empty on the server, and at an earlier time.
     anchors: RwSignal<Vec<String>>,
 }
 
 impl Unread {
     pub(super) fn follow(page: PageContext, feed: Memo<Feed>) -> Self {
-        let unread =
-            Self { page, feed, claims: PageClaims::current(), anchors: RwSignal::default() };
+        let unread = Self { page, feed, anchors: RwSignal::default() };
         let past = use_context::<Live>().unwrap_or_default().past;
         let clock = use_wall_clock();
         effect(move |was_present: Option<bool>| {
@@ -58,7 +53,7 @@ impl Unread {
     pub(super) fn render_bar(self) -> Option<AnyView> {
         let count = Some(self.anchors.read().len()).filter(|count| *count > 0)?;
         let may_be_more = self.feed.with(|feed| {
-            let oldest = feed.rows.iter().rev().find_map(Row::find_time);
+            let oldest = feed.list_entries().next_back().map(|entry| entry.recorded.at);
             feed.older > 0 && oldest > self.load_read_time()
         });
         let text =
@@ -84,37 +79,22 @@ impl Unread {
         let Some(read) = self.load_read_time() else { return self.mark_as_read() };
         let mut is_seen = is_watching && self.anchors.read().is_empty();
         let mut anchors = Vec::new();
-        for row in &self.feed.get().rows {
-            if let Some(at) = row.find_time().filter(|at| *at > read && !self.is_own(row)) {
+        for entry in self.feed.get().list_entries() {
+            let Attribution { by, at } = &entry.recorded;
+            if *at > read && !by.is_me {
                 is_seen &= at.plus_secs(MAX_DELAY_SECS) > now;
-                anchors.push(row.anchor());
+                anchors.push(entry.anchor.clone());
             }
         }
         if is_seen { self.mark_as_read() } else { self.anchors.set(anchors) }
     }
 
     fn mark_as_read(self) {
-        let newest = self.feed.read_untracked().rows.iter().filter_map(Row::find_time).max();
+        let newest = self.feed.read_untracked().list_entries().map(|entry| entry.recorded.at).max();
         // Another tab may have read further.
         let read = newest.max(self.load_read_time()).unwrap_or_default();
         storage::write(&self.name_storage(), &read.0.to_string());
         self.anchors.set(Vec::new());
-    }
-
-    fn is_own(self, row: &Row) -> bool {
-        let entry = match row {
-            Row::Note(NoteRow::Entry(entry)) => entry,
-            Row::Note(_) => return false,
-            Row::Reversal(reversal) => return reversal.recorded.by.is_me,
-        };
-        match (&entry.voice, entry.id) {
-            (Author::Person(person), _) => person.is_me,
-            (_, AnyId::FindingId(id)) => {
-                let author = self.claims.read(|claims| claims.find_author(id)?.id.clone());
-                author.flatten() == Some(self.page.me())
-            }
-            _ => false,
-        }
     }
 
     fn load_read_time(self) -> Option<Micros> {

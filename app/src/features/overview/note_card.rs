@@ -3,7 +3,6 @@
 use super::decisions::render_decisions;
 use super::work::{count_questions, render_work};
 use crate::features::actions::summary::{ActionButtons, ActionSummaries};
-use crate::features::note::feed::Feed;
 use crate::features::note::list::{RunningNote, render_note_menu};
 use crate::layout::frame::Tab;
 use crate::layout::inbox::{Inbox, render_strip};
@@ -18,21 +17,16 @@ use leptos_router::hooks::use_query_map;
 use views::action_summary::ActionSummary;
 use views::activity::Activity;
 use views::overview::Overview;
-use views::reversal::Reversals;
 use views::work::Work;
 
 pub(super) fn render_note_card(
     page: PageContext,
     overview: Memo<Overview>,
-    reversals: Memo<Reversals>,
     actions: Memo<Vec<ActionSummary>>,
     work: Memo<Vec<Work>>,
 ) -> AnyView {
     let query = use_query_map();
-    let feed = Memo::new(move |_| {
-        let note = overview.read().note.clone();
-        Feed::new(note, reversals.get())
-    });
+    let feed = Memo::new(move |_| overview.read().note.clone());
     let action_list = move || {
         view! {
             {move || view! { <ActionSummaries rows=actions.get()/> }}

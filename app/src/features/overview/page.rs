@@ -14,7 +14,7 @@ use super::summary::Summary;
 use crate::api::overview::{Dashboard, OverviewData, load_overview_screen};
 use crate::features::charts::cards::{ChartChoice, render_charts};
 use crate::features::findings::conflicts::render_conflicts;
-use crate::features::note::list::{is_expanded, note_limit, provide_remarks};
+use crate::features::note::list::{is_expanded, note_limit};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, LoadedIncident, live_view};
 use crate::ui::as_of::fetched_time;
@@ -50,8 +50,6 @@ fn render_overview(page: PageContext, data: OverviewData) -> AnyView {
         room,
         drafts,
         work,
-        verdicts,
-        reversals,
         related,
     } = data;
     let has_pins = chart_statuses.iter().any(|(_, status)| status.is_pinned);
@@ -60,10 +58,6 @@ fn render_overview(page: PageContext, data: OverviewData) -> AnyView {
     let query = use_query_map();
     let overview = follow_note_view(page, overview, |incident, viewer, limit| {
         (incident.views.overview)(&incident.state, &incident.names, viewer, limit)
-    });
-    provide_remarks(verdicts, Memo::new(move |_| overview.read().contradictions.clone()));
-    let reversals = follow_note_view(page, reversals, |incident, viewer, limit| {
-        (incident.views.reversals)(&incident.state, &incident.names, viewer, limit)
     });
     let details = live_view(hypothesis_details, |incident| {
         Some((incident.views.hypothesis_details)(&incident.state, &incident.names))
@@ -100,7 +94,7 @@ fn render_overview(page: PageContext, data: OverviewData) -> AnyView {
                 </div>
                 <div class="overview-rail">
                     {move || render_related(&related.read())}
-                    {render_note_card(page, overview, reversals, actions, work)}
+                    {render_note_card(page, overview, actions, work)}
                 </div>
                 <div class="overview-main">
                     {render_conflicts()}
@@ -117,7 +111,7 @@ fn render_overview(page: PageContext, data: OverviewData) -> AnyView {
 }
 
 /// Like [`live_view`](crate::live::live_view), but also follows the note limit in the URL.
-pub(crate) fn follow_note_view<V: Clone + PartialEq + Send + Sync + 'static>(
+fn follow_note_view<V: Clone + PartialEq + Send + Sync + 'static>(
     page: PageContext,
     initial: V,
     compute: fn(&LoadedIncident, &ActorId, usize) -> V,

@@ -3,7 +3,6 @@
 use super::fit::fit_wall;
 use crate::api::overview::{OverviewData, load_overview_screen};
 use crate::features::findings::conflicts::render_conflicts;
-use crate::features::note::feed::Feed;
 use crate::features::note::list::render_latest;
 use crate::features::overview::axis::render_axis;
 use crate::features::overview::follow::follow_room;
@@ -152,10 +151,10 @@ fn render_cards(page: PageContext, data: OverviewData, room: RwSignal<Room>) -> 
         Some((incident.views.overview)(&incident.state, &incident.names, &viewer, MAX_NOTE_ENTRIES))
     });
     let details = live_view(data.hypothesis_details, |incident| {
-        Some((incident.views.hypothesis_details)(&incident.state))
+        Some((incident.views.hypothesis_details)(&incident.state, &incident.names))
     });
     let summary = Memo::new(move |_| overview.read().summary.clone());
-    let feed = Memo::new(move |_| Feed::new(overview.read().note.clone(), Default::default()));
+    let feed = Memo::new(move |_| overview.read().note.clone());
     // The leads stand in for the hypotheses until the team believes one.
     let has_belief = Memo::new(move |_| {
         details.read().iter().any(|(_, details)| details.standing != Standing::RuledOut)

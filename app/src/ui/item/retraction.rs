@@ -42,6 +42,16 @@ pub fn render_retraction_warning(
     chips: Signal<Chips>,
 ) -> impl IntoView {
     let id = id.into();
+    let confirm = move || can_write().then(|| render_reaffirm_link(&[id], "link"));
+    render_lost_basis(warning, confirm.into_any(), chips)
+}
+
+/// Warns that an item depends on retracted claims. `control` follows the warning.
+pub(crate) fn render_lost_basis(
+    warning: RetractionWarning,
+    control: AnyView,
+    chips: Signal<Chips>,
+) -> AnyView {
     let loss = describe_lost_support(&warning);
     let claims = warning.falls.into_iter().map(|dependency| {
         let through = dependency.through.map(|id| (", through ", named_item(id, chips)));
@@ -51,7 +61,7 @@ pub fn render_retraction_warning(
         <div class="notice warning">
             {icon(Icon::Warn)}
             <p><b>"Depends on a retracted claim: "</b> {claims.collect_view()} {loss}</p>
-            {move || can_write().then(|| render_reaffirm_link(&[id], "link"))}
+            {control}
         </div>
     }
     .into_any()

@@ -1,8 +1,8 @@
 //! Shared validation of text, references and citations.
 
-use super::Context;
+use super::{Context, Decision};
 use crate::id::{AnyId, EvidenceId, FindingId, ParagraphId, QuestionId, StreamKey};
-use crate::model::event::{CitationKind, Cite};
+use crate::model::event::{CitationKind, Cite, Event};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{
     AuthoredText, Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream,
@@ -216,9 +216,8 @@ impl Context<'_> {
     /// Resolves the citations in `text`. Unknown IDs are refused, so that a typo cannot later refer
     /// to an unrelated item.
     ///
-    /// Evidence, findings and hypotheses are cited as support. Retracted claims and runs without a
-    /// result are only mentioned, so text rewritten after a retraction no longer depends on the
-    /// retracted claim.
+    /// Evidence, findings, hypotheses and notes are cited as support. Retracted claims and runs
+    /// without a result are only mentioned.
     pub(crate) fn resolve_citations(&self, text: &str) -> Result<Vec<Cite>, Refusal> {
         let mut cites = Vec::new();
         for (id, line) in citations(text) {
@@ -232,7 +231,9 @@ impl Context<'_> {
                 AnyId::FindingId(finding) => {
                     self.finding(finding).map(|_| CitationKind::RestsOn)?
                 }
-                AnyId::HypothesisId(_) if self.state.has(id) => CitationKind::RestsOn,
+                AnyId::HypothesisId(_) | AnyId::ParagraphId(_) if self.state.has(id) => {
+                    CitationKind::RestsOn
+                }
                 _ => {
                     if !self.state.has(id) {
                         return Err(self.not_found(id));
@@ -243,6 +244,41 @@ impl Context<'_> {
             cites.push(Cite { id, line, how });
         }
         Ok(cites)
+    }
+
+    /// Resolves the citations of an edit, whose earlier text had the citations `before`. The edit
+    /// still rests on what that text rested on, so fixing a typo does not clear a retraction's flag.
+    pub(crate) fn resolve_edit(&self, before: &[Cite], text: &str) -> Result<Vec<Cite>, Refusal> {
+        let mut cites = self.resolve_citations(text)?;
+        for cite in &mut cites {
+            if before.iter().any(|old| old.id == cite.id && old.how == CitationKind::RestsOn) {
+                cite.how = CitationKind::RestsOn;
+            }
+        }
+        Ok(cites)
+    }
+
+    /// Decides a new status, impact or next step. These have no ID to reaffirm, so saving one as it
+    /// is confirms it.
+    pub(crate) fn replace_summary_text(
+        &self,
+        current: Option<&AuthoredText>,
+        text: String,
+        to_event: fn(String, Vec<Cite>) -> Event,
+    ) -> Result<Decision, Refusal> {
+        let edited = current.filter(|current| current.text != text);
+        let cites = self.resolve_edit(list_cites(edited), &text)?;
+        if is_unchanged(current, &text, &cites) {
+            return Ok(Decision::default());
+        }
+        let mut support = cites.iter().filter(|cite| cite.how == CitationKind::RestsOn);
+        let hint =
+            support.find(|cite| self.state.is_retracted(cite.id)).map(|Cite { id, .. }| {
+                format!(
+                    "It still cites the retracted {id}. To confirm it, save it again unchanged."
+                )
+            });
+        Ok(Decision { events: vec![to_event(text, cites)], hint })
     }
 
     pub(crate) fn not_found(&self, id: AnyId) -> Refusal {
@@ -269,6 +305,11 @@ fn nearest(state: &State, id: AnyId) -> Option<AnyId> {
         AnyId::ContradictionId(id) => id.nearest(&state.contradictions).map(Into::into),
         AnyId::FollowUpId(id) => id.nearest(&state.follow_ups).map(Into::into),
     }
+}
+
+/// The citations of a field, which has none until it is written.
+pub(crate) fn list_cites(current: Option<&AuthoredText>) -> &[Cite] {
+    current.map_or(&[], |current| &current.cites)
 }
 
 /// Whether a field already has this text with these citations. An empty text equals a missing one.

@@ -2,7 +2,6 @@
 
 use crate::id::{AnyId, EvidenceId, StreamKey};
 use crate::model::actor::Names;
-use crate::model::event::CitationKind;
 use crate::model::state::{EvidenceKind, State};
 use crate::rules::supplier::Supplier;
 use crate::rules::{TestOutcome, evaluate_test};
@@ -85,7 +84,7 @@ fn collect_support(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>
                 pending.extend(
                     crate::rules::retraction_impact::cites(state, id)
                         .iter()
-                        .filter(|cite| cite.how == CitationKind::RestsOn)
+                        .filter(|cite| cite.is_support())
                         .map(|cite| cite.id),
                 );
             }

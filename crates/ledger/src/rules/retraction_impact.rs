@@ -217,14 +217,17 @@ fn is_independent(state: &State, citing: AnyId, cited: AnyId, retraction: &Retra
             let proposed = state.actions.get(&action).map_or(0, |action| action.proposed.seq);
             proposed > retraction.stamp.seq && !backing_findings(state, hypothesis).is_empty()
         }
-        // The note is about an objection to the claim: it names one, or its author had raised one.
+        // The note is about an objection to the claim: it names one, or whoever cited the claim had
+        // raised one. An edit after the retraction changes neither.
         (AnyId::ParagraphId(note), _) if cited == retraction.claim => {
-            let written = state.paragraphs.get(&note).and_then(|note| note.versions.last());
-            let Some(written) = written else { return false };
+            let versions = state.paragraphs.get(&note).map_or(&[][..], |note| &note.versions);
+            let first = versions.iter().find(|one| one.cites.iter().any(|cite| cite.id == cited));
+            let last = versions.iter().rfind(|one| one.stamp.seq < retraction.stamp.seq);
+            let (Some(first), Some(last)) = (first, last) else { return false };
             state.contradictions.values().any(|objection| {
-                let is_named = written.cites.iter().any(|cite| cite.id == objection.id.into());
-                let is_own = objection.noted.by == written.stamp.by
-                    && objection.noted.seq < written.stamp.seq;
+                let is_named = last.cites.iter().any(|cite| cite.id == objection.id.into());
+                let is_own =
+                    objection.noted.by == first.stamp.by && objection.noted.seq < first.stamp.seq;
                 objection.sides.contains(&cited) && (is_named || is_own)
             })
         }

@@ -28,7 +28,7 @@ pub use later::describe_later_events;
 pub use later::check_live_summary;
 
 use crate::id::AnyId;
-use crate::model::event::Cite;
+use crate::model::event::{CitationKind, Cite};
 use crate::model::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
@@ -117,8 +117,8 @@ fn join_warnings(invalidations: &[Invalidation<'_>], retracted: Option<String>) 
     if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
 
-/// A warning about the retracted claims that a text depends on. A claim that the text cites
-/// directly is left out if it was already retracted when the text was written.
+/// A warning about the retracted claims that a text depends on. A claim that the text only
+/// mentions is left out if it was already retracted when the text was written.
 pub fn describe_retractions(
     state: &State,
     impact: &RetractionImpact,
@@ -126,7 +126,8 @@ pub fn describe_retractions(
 ) -> Option<String> {
     let mut warning = impact.for_citations(state, &written.cites)?;
     warning.falls.retain(|dependency| {
-        let is_named = written.cites.iter().any(|cite| cite.id == dependency.claim);
+        let mut mentioned = written.cites.iter().filter(|cite| cite.how == CitationKind::Mentions);
+        let is_named = mentioned.any(|cite| cite.id == dependency.claim);
         let retraction = state.retraction_of(dependency.claim);
         !(is_named && retraction.is_some_and(|earlier| earlier.stamp.seq < written.stamp.seq))
     });

@@ -218,7 +218,10 @@ pub struct Hypothesis {
     pub steps: Option<Arc<WrittenSteps>>,
     /// The latest dispute of whatever dismissed it.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) reopening: Option<Arc<AuthoredText>>,
+    pub reopening: Option<Arc<AuthoredText>>,
+    /// The reopenings before the latest, oldest first.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub earlier_reopenings: Vec<Arc<AuthoredText>>,
     /// How it made the incident worse or more likely without being its cause.
     #[serde(default, skip_serializing_if = "is_default")]
     pub contribution: Option<Arc<AuthoredText>>,
@@ -710,8 +713,9 @@ pub(crate) fn apply(
             Ok(Touched::ALL)
         }
         HypothesisEvent::Reopened { hypothesis, why, cites } => {
-            get_mut(&mut state.hypotheses, hypothesis)?.reopening =
-                Some(sign_text(stamp, why, cites));
+            let reopened = get_mut(&mut state.hypotheses, hypothesis)?;
+            let earlier = reopened.reopening.replace(sign_text(stamp, why, cites));
+            reopened.earlier_reopenings.extend(earlier);
             Ok(Touched::ALL)
         }
         HypothesisEvent::MarkedContributing { hypothesis, how, cites } => {
@@ -763,6 +767,7 @@ fn new_hunch(id: HypothesisId, stamp: &Stamp, text: &str) -> Hypothesis {
         links: Vec::new(),
         steps: None,
         reopening: None,
+        earlier_reopenings: Vec::new(),
         contribution: None,
         superseded: None,
         merged: None,

@@ -109,6 +109,9 @@ pub struct Question {
     /// The latest dispute of a test.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dispute: Option<Arc<AuthoredText>>,
+    /// The disputes that later ones replaced, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_disputes: Vec<Arc<AuthoredText>>,
 }
 
 impl Question {
@@ -248,6 +251,7 @@ pub(crate) fn apply(
                 closed: None,
                 withdrawn: None,
                 dispute: None,
+                earlier_disputes: Vec::new(),
             };
             state.questions.insert(*question, Arc::new(asked));
             Ok(Touched::QUESTIONS)
@@ -304,6 +308,7 @@ pub(crate) fn apply(
         }
         QuestionEvent::Disputed { question, why, cites } => {
             let test = get_mut(&mut state.questions, question)?;
+            test.earlier_disputes.extend(test.dispute.take().filter(|_| !why.is_empty()));
             test.dispute = (!why.is_empty()).then(|| sign_text(stamp, why, cites));
             if test.dispute.is_some() {
                 (test.closed, test.seen, test.taken) = (None, None, None);

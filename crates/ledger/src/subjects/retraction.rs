@@ -16,7 +16,7 @@ pub mod commands;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum RetractionEvent {
-    /// A finding, hypothesis, timeline entry or piece of evidence was retracted. It stays visible.
+    /// A finding, hypothesis, timeline entry, note or piece of evidence was retracted. It stays visible.
     Retracted {
         retraction: RetractionId,
         claim: AnyId,
@@ -105,6 +105,7 @@ pub(crate) fn apply(
             let ended = end_by_retraction(state, stamp, *claim);
             Ok(ended
                 | Touched::FINDINGS
+                | Touched::NOTE
                 | Touched::RETRACTIONS
                 | Touched::EVIDENCE
                 | Touched::TIMELINE)

@@ -40,6 +40,7 @@ mod markdown;
 mod matrix;
 mod members;
 mod merges;
+mod note;
 mod overview;
 mod own_agents;
 mod permits;

@@ -8,7 +8,7 @@ use ledger::model::command::{
 use ledger::model::event::StatedOutcome;
 use ledger::rules::drafts::{Drafts, draft_summary};
 use ledger::rules::steps::{Step, StepRole};
-use views::note_feed::NoteRow;
+use views::note_feed::FeedRow;
 use views::overview::{Overview, build_overview};
 
 fn overview(fixture: &Fixture, viewer: &str, limit: usize) -> Overview {
@@ -41,12 +41,12 @@ fn the_note_is_newest_first_with_each_prediction_in_its_pass() {
             .note
             .rows
             .iter()
-            .map(NoteRow::anchor)
+            .map(FeedRow::anchor)
             .collect::<Vec<_>>()
             .join(" ")
     };
     assert_eq!(rows(20), "pass-2 N-4 P-3 N-3 pass-1 N-2 P-2 pass-0 P-1 N-1");
-    assert_eq!(rows(2), "pass-2 N-4 P-3 N-3");
+    assert_eq!(rows(3), "pass-2 N-4 P-3 N-3");
 }
 
 #[test]

@@ -159,10 +159,10 @@ fn timeline_entry_can_be_retracted() {
 }
 
 #[test]
-fn paragraphs_questions_and_retractions_cannot_be_retracted() {
+fn questions_and_retractions_cannot_be_retracted() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
-    for claim in ["N-1", "Q-1", "R-1"] {
+    for claim in ["Q-1", "R-1"] {
         let claim: AnyId = claim.parse().expect("an id");
         let refusal = fixture
             .try_execute(&person("max"), &retract(claim, refuting))

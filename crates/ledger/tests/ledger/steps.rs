@@ -15,7 +15,7 @@ use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
 use report::{Charts, ExportOptions, Lint, build, build_with_number_points, lint, markdown};
 use views::header::header;
-use views::note_feed::{NoteRow, folded_text};
+use views::note_feed::Content;
 use views::overview::build_overview;
 use views::steps::steps_view;
 use views::timeline::TimelineParams;
@@ -258,8 +258,9 @@ fn a_long_finding_is_folded_behind_its_first_sentence_or_title() {
     let id = fixture.record_finding(&format!("The pool is full. {}", "Details follow ".repeat(20)));
     let folded = |fixture: &Fixture| {
         let note = build_overview(&fixture.state, &names(), &"max".into(), 1).note;
-        let Some(NoteRow::Entry(entry)) = note.rows.last() else { panic!("{note:?}") };
-        folded_text(entry).map(|text| text.0)
+        let content = note.list_entries().next().map(|entry| entry.content.clone());
+        let Some(Content::Written(written)) = content else { panic!("{note:?}") };
+        written.folded.map(|text| text.0)
     };
     assert_eq!(folded(&fixture).as_deref(), Some("The pool is full…"));
     fixture.execute(
@@ -275,8 +276,9 @@ fn an_update_is_shown_whole_and_only_a_long_note_is_folded() {
         let mut fixture = Fixture::open();
         fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteParagraph { text }));
         let note = build_overview(&fixture.state, &names(), &"max".into(), 1).note;
-        let Some(NoteRow::Entry(entry)) = note.rows.last() else { panic!("{note:?}") };
-        folded_text(entry).map(|text| text.0)
+        let content = note.list_entries().next().map(|entry| entry.content.clone());
+        let Some(Content::Written(written)) = content else { panic!("{note:?}") };
+        written.folded.map(|text| text.0)
     };
     let assignment = "Max takes the metrics, and checks whether the lag grows on every partition. ";
     assert_eq!(fold(format!("Carla coordinates. {}", assignment.repeat(8))), None);

@@ -14,9 +14,10 @@ use ledger::rules::stale::{StaleSummary, check_action, check_summary};
 use ledger::rules::steps::{Step, StepRole};
 use report::{Lint, brief_with_names, lint};
 use views::chat::chat_copy;
+use views::context::ViewContext;
 use views::hypothesis_board::hypothesis_summaries;
 use views::item_title::name_items;
-use views::note_feed::list_verdicts;
+use views::note_feed::build_feed;
 
 const H1: HypothesisId = HypothesisId(1);
 const A1: ActionId = ActionId(1);
@@ -332,7 +333,10 @@ fn the_note_says_what_a_finding_was_used_for() {
     let mut fixture = investigated();
     rule_out_first(&mut fixture);
     let verdict = "Rules out “Release 4.2 of the indexer fills the disk”".to_owned();
-    assert_eq!(list_verdicts(&fixture.state, 20), [(FindingId(2), verdict)]);
+    let (names, viewer) = (crate::fixture::names(), "carla".into());
+    let feed = build_feed(&ViewContext::new(&fixture.state, &names, &viewer), 20);
+    let entry = feed.list_entries().find(|entry| entry.anchor == "F-2").expect("an entry");
+    assert_eq!(entry.remarks, [verdict]);
 }
 
 #[test]

@@ -171,7 +171,7 @@ fn a_retraction_lists_all_dependents() {
 }
 
 #[test]
-fn a_rewritten_paragraph_is_no_longer_marked() {
+fn a_paragraph_that_drops_the_citation_is_no_longer_marked() {
     let mut fixture = with_retraction();
     let bases = fixture.state.paragraphs[&ParagraphId(1)].heads.clone();
     fixture.execute(
@@ -179,7 +179,7 @@ fn a_rewritten_paragraph_is_no_longer_marked() {
         Command::Note(NoteCommand::ReviseParagraph {
             paragraph: ParagraphId(1),
             bases,
-            text: "Open again: F-1 fell.".into(),
+            text: "Open again: see R-1.".into(),
         }),
     );
     assert_eq!(chip(&fixture.state, id("N-1")).expect("a chip").standing, ItemStatus::Stands);

@@ -39,7 +39,7 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .destructive()
         .describe(
-            "Retract a wrong or overstated finding, hypothesis, timeline entry or evidence. What \
+            "Retract a wrong or overstated finding, hypothesis, note, timeline entry or evidence. What \
              depends on it is flagged.",
         ),
     ]

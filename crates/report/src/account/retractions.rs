@@ -17,10 +17,11 @@ use views::context::claim_text;
 pub(super) struct Retractions<'a>(Vec<(&'a Retraction, RetractedClaim)>);
 
 impl<'a> Retractions<'a> {
-    /// Retracted evidence claims nothing, so it is only flagged where it is cited.
+    /// Retracted evidence claims nothing, so it is only flagged where it is cited. A retracted note
+    /// stays in the running note, which only the internal audience may read.
     pub fn of(state: &'a State, names: &Names) -> Self {
         let describe = |retraction: &'a Retraction| {
-            if matches!(retraction.claim, AnyId::EvidenceId(_)) {
+            if matches!(retraction.claim, AnyId::EvidenceId(_) | AnyId::ParagraphId(_)) {
                 return None;
             }
             let (text, _) = claim_text(state, retraction.claim)?;

@@ -1,16 +1,17 @@
-//! Answers to the viewer's questions, mentions of the viewer, and their welcome.
+//! Answers to the viewer's questions, edits of their notes, mentions of them, and their welcome.
 
 use super::{Inbox, Kind, MAX_EXCERPT_CHARS, Message, plain};
 use crate::question_status::{StatusKind, describe_answer, find_results, find_status};
 use ledger::id::AnyId;
 use ledger::model::event::QuestionEnd;
-use ledger::model::state::{Question, Stamp, State};
+use ledger::model::state::{Paragraph, Question, Stamp, State};
 use ledger::rules::ruled_out_at;
 use ledger::text::{mentions, one_line};
 
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let questions = inbox.state.questions.values();
     let mut news: Vec<Message> = questions.filter_map(|asked| find_reply(inbox, asked)).collect();
+    news.extend(inbox.state.paragraphs.values().filter_map(|note| announce_edit(inbox, note)));
     news.extend(list_mentions(inbox));
     news.extend(find_welcome(inbox));
     news
@@ -72,6 +73,16 @@ fn announce_answer(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     }
     let message = inbox.announce(Kind::Answer, item, &answer.stamp, status.label)?;
     Some(Message { text: format!("{name}: {text}"), details: status.details, ..message })
+}
+
+/// The note stays under its author's name, so they must know what it says now.
+fn announce_edit(inbox: &Inbox<'_>, note: &Paragraph) -> Option<Message> {
+    let edit = &note.versions.last()?.stamp;
+    if note.written.by != *inbox.me || edit.by == *inbox.me || inbox.state.is_retracted(note.id) {
+        return None;
+    }
+    let heading = format!("{} edited your note", inbox.name(&edit.by));
+    Some(inbox.address(Kind::NoteEdited, Some(note.id.into()), edit, heading))
 }
 
 /// An invite link leads to the brief. Someone who was added without one is pointed to it.

@@ -148,6 +148,11 @@ impl Cite {
         self.how == CitationKind::RestsOn
             && matches!(self.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
     }
+
+    /// Whether this can be all that a claim cites. A text depends on a note, but a note shows nothing.
+    pub fn is_support(&self) -> bool {
+        self.how == CitationKind::RestsOn && !matches!(self.id, AnyId::ParagraphId(_))
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]

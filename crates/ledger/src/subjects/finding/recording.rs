@@ -44,7 +44,7 @@ pub(crate) fn record(
     for cite in context.resolve_citations(&text)? {
         add_cite(&mut cites, cite);
     }
-    let is_supported = cites.iter().any(|cite| cite.how == CitationKind::RestsOn);
+    let is_supported = cites.iter().any(Cite::is_support);
     for cite in cites.iter().filter(|cite| cite.how == CitationKind::Mentions) {
         // A pending run could still contradict the claim. A run that ended without a result may be
         // mentioned if other evidence supports the claim.
@@ -160,10 +160,10 @@ pub(crate) fn amend(
         .filter(|cite| !old_text.contains(&(cite.id, cite.line)))
         .copied()
         .collect();
-    for cite in context.resolve_citations(&new)? {
+    for cite in context.resolve_edit(&existing.cites, &new)? {
         add_cite(&mut cites, cite);
     }
-    if !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
+    if !cites.iter().any(Cite::is_support) {
         let next_step = "Keep at least one piece of evidence in the text, or retract the finding.";
         return Err(context.invalid("the new text cites no supporting evidence", next_step));
     }

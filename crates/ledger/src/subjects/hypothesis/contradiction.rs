@@ -4,7 +4,7 @@ use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::decide::{Context, Decision};
 use crate::id::{AnyId, ContradictionId, FindingId};
 use crate::model::actor::ActorKind;
-use crate::model::event::{CitationKind, Cite, HypothesisEvent};
+use crate::model::event::{Cite, HypothesisEvent};
 use crate::model::refusal::Refusal;
 use crate::model::state::{Stamp, State, is_default};
 use crate::replay::apply::Touched;
@@ -96,7 +96,8 @@ pub(crate) fn explain(
         .get(&contradiction)
         .ok_or_else(|| context.not_found(contradiction.into()))?;
     let text = context.text("the explanation", text, MAX_SENTENCE_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
+    let before = existing.explained.as_ref().map_or(&[][..], |explained| &explained.cites);
+    let cites = context.resolve_edit(before, &text)?;
     if existing
         .explained
         .as_ref()
@@ -112,10 +113,7 @@ pub(crate) fn explain(
     }
     let is_second_opinion =
         disputed.is_some_and(|finding| finding.recorded.by != context.permit.actor().id);
-    if !has_dismissed_side
-        && !is_second_opinion
-        && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn)
-    {
+    if !has_dismissed_side && !is_second_opinion && !cites.iter().any(Cite::is_support) {
         let next_step = "Cite evidence (E-17) or a finding (F-12) in the text, or retract the incorrect side first.";
         return Err(context.invalid("the explanation cites no supporting evidence", next_step));
     }

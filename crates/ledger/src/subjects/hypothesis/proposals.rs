@@ -29,7 +29,8 @@ pub(crate) fn propose(
     refuters: &[NewRefuter],
 ) -> Result<Decision, Refusal> {
     let text = context.text("the hypothesis", text, MAX_SENTENCE_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
+    let noted = hunch.and_then(|id| context.state.hypotheses.get(&id));
+    let cites = context.resolve_edit(noted.map_or(&[], |noted| &noted.cites), &text)?;
     let hypothesis = match hunch {
         Some(id) if context.hypothesis(id)?.proposed.is_some() => {
             let why = format!("{id} has been proposed already");

@@ -28,8 +28,8 @@ pub(crate) fn write(
         check_step(context, step, number)?;
     }
     let lines = context.field_text(STEPS, &Step::write_all(steps), MAX_STEP_LIST_CHARS)?;
-    let cites = context.resolve_citations(&lines)?;
     let current = context.hypothesis(id)?.steps.as_ref();
+    let cites = context.resolve_edit(current.map_or(&[], |current| &current.cites), &lines)?;
     if current.map_or(steps.is_empty(), |current| current.steps == steps && current.cites == cites)
     {
         return Ok(Vec::new());

@@ -1,9 +1,7 @@
 //! Decides commands for the incident's details and status.
 
 use super::{CALL_LINK, NEXT_STEP, is_web_url, visibility};
-use crate::decide::check::{
-    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
-};
+use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, list_cites};
 use crate::decide::{Context, Decision};
 use crate::model::command::NewIncident;
 use crate::model::event::{
@@ -122,11 +120,8 @@ pub(crate) fn edit_details(
 /// An empty text clears the next step.
 pub(crate) fn set_next_step(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.field_text(NEXT_STEP, text, MAX_SENTENCE_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
-    if is_unchanged(context.state.next_step(), &text, &cites) {
-        return Ok(Decision::default());
-    }
-    Ok(IncidentEvent::NextStepSet { text, cites }.into())
+    let to_event = |text, cites| IncidentEvent::NextStepSet { text, cites }.into();
+    context.replace_summary_text(context.state.next_step(), text, to_event)
 }
 
 pub(crate) fn show_kafka_views(context: &Context<'_>, is_shown: bool) -> Decision {
@@ -164,14 +159,14 @@ fn announce_cause(context: &Context<'_>, text: String) -> Result<Option<Event>, 
     if status.is_some_and(|status| status.text == text && status.stamp.at == context.now) {
         return Ok(None);
     }
-    let cites = context.resolve_citations(&text)?;
+    let cites = context.resolve_edit(list_cites(status.map(AsRef::as_ref)), &text)?;
     Ok(Some(Event::Note(NoteEvent::StatusWritten { text, cites })))
 }
 
 fn write_summary(context: &Context<'_>, summary: &str) -> Result<Vec<Event>, Refusal> {
     let state = context.state;
     let text = context.text("the summary", summary, MAX_PARAGRAPH_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
+    let cites = context.resolve_edit(list_cites(state.stand.last().map(AsRef::as_ref)), &text)?;
     let mut events = Vec::new();
     // A summary from an earlier resolution is replaced, but one written in the editor is kept.
     let is_copy = |text: &str| state.stand.iter().any(|status| status.text == text);

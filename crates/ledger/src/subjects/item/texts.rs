@@ -6,9 +6,10 @@ use crate::decide::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use crate::decide::{Context, Decision};
 use crate::id::AnyId;
 use crate::model::command::{ActionCommand, Command};
-use crate::model::event::ItemEvent;
+use crate::model::event::{Cite, ItemEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::subjects::hypothesis::revision;
+use crate::text::citations;
 
 pub(crate) fn edit_text(
     context: &Context<'_>,
@@ -26,12 +27,17 @@ pub(crate) fn edit_text(
             return Err(context.invalid(why, "Correct it on its own page."));
         }
     };
-    let current = current.ok_or_else(|| context.not_found(item))?;
+    let (old_text, old_cites) = current.ok_or_else(|| context.not_found(item))?;
     context.require_active(item)?;
     let text = context.text("the text", text, MAX_SENTENCE_CHARS)?;
-    let mut cites = context.resolve_citations(&text)?;
+    let mut cites = context.resolve_edit(old_cites, &text)?;
     cites.retain(|cite| cite.id != item);
-    if current == (&text, &cites) {
+    // A hypothesis also cites the reason why it is only a trigger, which no edit of its text drops.
+    let in_text = citations(old_text);
+    let is_attached = |old: &&Cite| !in_text.contains(&(old.id, old.line)) && !cites.contains(old);
+    let attached: Vec<Cite> = old_cites.iter().filter(is_attached).copied().collect();
+    cites.extend(attached);
+    if *old_text == text && *old_cites == cites {
         return Ok(Decision::default());
     }
     check_may_reword(context, item)?;

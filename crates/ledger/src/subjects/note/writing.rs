@@ -9,27 +9,16 @@ use crate::model::refusal::Refusal;
 
 pub(crate) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.text("the impact", text, MAX_PARAGRAPH_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
-    // Compare citations too: saving the same text after a retraction drops that dependency.
-    if context
-        .state
-        .impact
-        .last()
-        .is_some_and(|latest| latest.text == text && latest.cites == cites)
-    {
-        return Ok(Decision::default());
-    }
-    Ok(NoteEvent::ImpactWritten { text, cites }.into())
+    let current = context.state.impact.last().map(AsRef::as_ref);
+    let to_event = |text, cites| NoteEvent::ImpactWritten { text, cites }.into();
+    context.replace_summary_text(current, text, to_event)
 }
 
 pub(crate) fn write_status_summary(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.text("the status summary", text, MAX_PARAGRAPH_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
-    if context.state.stand.last().is_some_and(|latest| latest.text == text && latest.cites == cites)
-    {
-        return Ok(Decision::default());
-    }
-    Ok(NoteEvent::StatusWritten { text, cites }.into())
+    let current = context.state.stand.last().map(AsRef::as_ref);
+    let to_event = |text, cites| NoteEvent::StatusWritten { text, cites }.into();
+    context.replace_summary_text(current, text, to_event)
 }
 
 pub(crate) fn start_pass(context: &Context<'_>, title: &str) -> Result<Decision, Refusal> {
@@ -78,6 +67,7 @@ pub(crate) fn revise_paragraph(
     text: &str,
 ) -> Result<Decision, Refusal> {
     let existing = context.paragraph(paragraph)?;
+    context.require_active(paragraph)?;
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
     if bases.is_empty()
         || !bases
@@ -87,7 +77,10 @@ pub(crate) fn revise_paragraph(
         let why = "the edit is not based on a version of this paragraph";
         return Err(context.invalid(why, "Reload the note and save again; your text is kept."));
     }
-    let cites = context.resolve_citations(&text)?;
+    let edited = existing.versions.iter().filter(|version| bases.contains(&version.stamp.seq));
+    let before: Vec<Cite> = edited.flat_map(|version| version.cites.iter().copied()).collect();
+    let mut cites = context.resolve_edit(&before, &text)?;
+    cites.retain(|cite| cite.id != paragraph.into());
     let unchanged = existing.heads == bases
         && existing.versions.last().is_some_and(|latest| {
             existing.heads == [latest.stamp.seq] && latest.text == text && latest.cites == cites

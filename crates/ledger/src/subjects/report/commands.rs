@@ -3,7 +3,7 @@
 use super::{PRIORITY, editor, fields};
 use crate::access::authorization::{EDITING_INCIDENT, Rule, describe_edit};
 use crate::decide::check::{
-    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
+    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged, list_cites,
 };
 use crate::decide::{Context, Decision};
 use crate::id::{AnyId, FollowUpId};
@@ -172,8 +172,9 @@ pub(crate) fn decide(context: &Context<'_>, command: &ReportCommand) -> Result<D
 
 fn write(context: &Context<'_>, part: Part, text: &str) -> Result<Decision, Refusal> {
     let text = context.optional_text("the section text", text, MAX_PARAGRAPH_CHARS)?;
-    let cites = context.resolve_citations(&text)?;
-    if is_unchanged(context.state.parts.get(&part).map(AsRef::as_ref), &text, &cites) {
+    let current = context.state.parts.get(&part).map(AsRef::as_ref);
+    let cites = context.resolve_edit(list_cites(current), &text)?;
+    if is_unchanged(current, &text, &cites) {
         Ok(Decision::default())
     } else {
         Ok(ReportEvent::PartWritten { part, text, cites }.into())

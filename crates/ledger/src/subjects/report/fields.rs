@@ -3,7 +3,7 @@
 use super::ReportEvent;
 use super::commands::ReportCommand;
 use crate::decide::check::{
-    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged,
+    MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS, is_unchanged, list_cites,
 };
 use crate::decide::{Context, Decision};
 use crate::model::command::Command;
@@ -129,8 +129,10 @@ pub(super) fn write(
         return Err(context.invalid_field(field.label(), &text, hint));
     }
     let can_cite = matches!(field, ReportField::RootCause | ReportField::Resolution);
-    let cites = if can_cite { context.resolve_citations(&text)? } else { Vec::new() };
-    if is_unchanged(context.state.report_field(field), &text, &cites) {
+    let current = context.state.report_field(field);
+    let cites =
+        if can_cite { context.resolve_edit(list_cites(current), &text)? } else { Vec::new() };
+    if is_unchanged(current, &text, &cites) {
         return Ok(Decision::default());
     }
     Ok(ReportEvent::FieldWritten { field, text, cites }.into())

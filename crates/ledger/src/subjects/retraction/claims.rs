@@ -40,12 +40,7 @@ fn check_retractable(context: &Context<'_>, claim: AnyId) -> Result<(), Refusal>
         AnyId::HypothesisId(id) => context.require_active(context.hypothesis(id)?.id)?,
         AnyId::MomentId(_) => context.require_active(claim)?,
         AnyId::EvidenceId(id) => drop(context.usable_evidence(id)?),
-        AnyId::ParagraphId(_) => {
-            return refuse(
-                format!("{claim} is a note"),
-                "Edit it instead. Earlier versions are kept.",
-            );
-        }
+        AnyId::ParagraphId(id) => context.require_active(context.paragraph(id)?.id)?,
         AnyId::QuestionId(_) => return refuse(format!("{claim} is a question"), "Close it."),
         AnyId::ActionId(_) => {
             return refuse(format!("{claim} is an action"), "Measure its effect instead.");

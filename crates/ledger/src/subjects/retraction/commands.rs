@@ -8,7 +8,7 @@ use crate::model::refusal::Refusal;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RetractionCommand {
-    /// Retracts a finding, hypothesis, timeline entry or piece of evidence.
+    /// Retracts a finding, hypothesis, timeline entry, note or piece of evidence.
     Retract {
         claim: AnyId,
         /// Evidence, or findings, which are replaced by their evidence. An overstatement needs none.

@@ -134,7 +134,7 @@ fn add_entries(context: &Context<'_>, entries: &[NewTimelineEntry]) -> Result<De
     let mut onsets = Vec::new();
     let mut id = TimelineEntryId::next(&context.state.moments);
     for entry in entries {
-        let (text, cites) = validate(context, entry)?;
+        let (text, cites) = validate(context, entry, &[])?;
         let (stream, provenance) = (entry.stream.clone(), entry.told.clone());
         events.push(Event::Timeline(TimelineEvent::Added {
             moment: id,
@@ -173,8 +173,13 @@ fn warn_of_duplicate(context: &Context<'_>, new: &NewTimelineEntry) -> Option<St
     ))
 }
 
-/// Validates an entry and returns its trimmed text and citations.
-fn validate(context: &Context<'_>, new: &NewTimelineEntry) -> Result<(String, Vec<Cite>), Refusal> {
+/// Validates an entry and returns its trimmed text and citations. A correction may keep the
+/// evidence that the entry cited `before`, even if that was retracted.
+fn validate(
+    context: &Context<'_>,
+    new: &NewTimelineEntry,
+    before: &[Cite],
+) -> Result<(String, Vec<Cite>), Refusal> {
     let occurred = new.occurred;
     let text = context.text("the description", &new.text, MAX_SENTENCE_CHARS)?;
     context.optional_text("the name of the series", &new.told.series, MAX_SENTENCE_CHARS)?;
@@ -205,10 +210,12 @@ fn validate(context: &Context<'_>, new: &NewTimelineEntry) -> Result<(String, Ve
     }
     let mut cites = Vec::new();
     for (id, line) in &new.evidence {
-        context.usable_evidence(*id)?;
+        if !before.iter().any(|old| old.id == (*id).into() && old.is_evidential()) {
+            context.usable_evidence(*id)?;
+        }
         cites.push(Cite { id: (*id).into(), line: *line, how: CitationKind::RestsOn });
     }
-    for cite in context.resolve_citations(&text)? {
+    for cite in context.resolve_edit(before, &text)? {
         if !cites.iter().any(|existing: &Cite| existing.id == cite.id && existing.line == cite.line)
         {
             cites.push(cite);
@@ -244,7 +251,7 @@ fn correct(
 ) -> Result<Decision, Refusal> {
     let existing = context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
     context.require_active(id)?;
-    let (text, cites) = validate(context, replacement)?;
+    let (text, cites) = validate(context, replacement, &existing.cites)?;
     let kind = Some(replacement.kind).filter(|kind| *kind != existing.kind);
     let stream =
         replacement.stream.clone().filter(|stream| existing.stream.as_ref() != Some(stream));

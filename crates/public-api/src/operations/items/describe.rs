@@ -17,6 +17,7 @@ use std::collections::BTreeSet;
 use utoipa::ToSchema;
 use views::chip::{ItemStatus, chip};
 use views::hypothesis_standing::needs_answer;
+use views::note::list_editors;
 
 const MAX_PREVIEW_CHARS: usize = 160;
 
@@ -73,6 +74,8 @@ pub(crate) struct Item {
     title: Option<String>,
     pub text: String,
     author: String,
+    /// Who else has edited a paragraph.
+    edited_by: Option<Vec<String>>,
     recorded_at: String,
     /// Further text, such as a finding's reasoning or the reason for closing a question.
     details: Option<String>,
@@ -416,7 +419,11 @@ fn describe_timeline_entry(context: &Context, entry: &state::TimelineEntry) -> I
 
 fn describe_paragraph(context: &Context, paragraph: &state::Paragraph) -> Option<Item> {
     let latest = paragraph.versions.last()?;
+    let editors = list_editors(paragraph).into_iter();
+    let editors: Vec<String> = editors.map(|editor| context.display_name(editor)).collect();
     Some(Item {
+        author: context.display_name(&paragraph.written.by),
+        edited_by: (!editors.is_empty()).then_some(editors),
         cites: list_citations(&latest.cites),
         version: Some(latest.stamp.seq),
         warning: (paragraph.heads.len() > 1).then(|| "Has conflicting versions.".to_owned()),
