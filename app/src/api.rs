@@ -11,7 +11,7 @@ pub(crate) mod alerts;
 pub(crate) mod analyses;
 #[cfg(feature = "ssr")]
 mod answer;
-pub(crate) mod arrival;
+pub(crate) mod brief;
 pub(crate) mod calculations;
 pub(crate) mod changes;
 pub mod charts;

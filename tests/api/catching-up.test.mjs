@@ -26,8 +26,8 @@ const readFirstPart = async (at) => (await readIncident("/brief", at)).match(/(S
 
 test("the brief starts with the relapse, above the status that it overtook", async () => {
   const text = await readFirstPart(RETURN);
-  assert.match(text, new RegExp(`Latest note, (9|10) min ago .*slow again right now.*keep dir-1 and dir-2 from leading.*Status, 2 h (39|40) min ago ${OVERTAKEN}`));
-  assert.match(text, new RegExp(`Next step, [^.]* ago ${OVERTAKEN}`));
+  assert.match(text, new RegExp(`Latest note by [^,]+, (9|10) min ago .*slow again right now.*keep dir-1 and dir-2 from leading.*Status by [^,]+, 2 h (39|40) min ago ${OVERTAKEN}`));
+  assert.match(text, new RegExp(`Next step by [^,]+, [^.]* ago ${OVERTAKEN}`));
 });
 
 test("its first part shows or names all news of the shift in 300 words", async () => {

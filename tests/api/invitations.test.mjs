@@ -51,7 +51,7 @@ test("one request makes a link for each stream, and each joiner lands on a brief
   await post(server.address, server.ben.cookie, "join", { secret: second });
   assert.deepEqual(await listOwners(slug), ["Gus", "Ben"]);
   assert.equal(guest.landing, `/i/${slug}/brief?welcome=1`);
-  assert.match(await readBrief(guest, slug), /What is wrong.*No parcel gets a label.*Coordinator.*Ada.*Your first task.*Open Prometheus/s);
+  assert.match(await readBrief(guest, slug), /Your first task.*Open Prometheus.*Coordinator: Ada.*Impact by Ada.*No parcel gets a label/s);
 });
 
 test("one request gives each person one link for all their streams", async () => {

@@ -202,3 +202,34 @@ test("a hypothesis that is marked as only a trigger is an entry of the note", as
   assert.equal(listNoteEntries(overview)[0], "ruled-out-H-1");
   assert.match(readPart(overview, 'id="ruled-out-H-1"', "</article>"), /Ada marked as only a trigger at.*The stop only set it off/s);
 });
+
+test("a search flags the texts that rest on a retracted root cause, on its page and over REST", async () => {
+  const { slug, call, send, retract } = await investigate("Searched");
+  await send("write-stand", { text: "The zeppelin broker was stopped (H-1)." });
+  await send("write-impact", { text: "Quokka orders waited for the stopped broker." });
+  const listWarnings = async (text) => (await call(`/search?text=${text}`)).items.map(({ warning }) => warning);
+  assert.deepEqual(await listWarnings("zeppelin"), [undefined]);
+  await retract("H-1");
+  assert.deepEqual(await listWarnings("zeppelin"), ["Depends on a retracted claim."]);
+  assert.deepEqual(await listWarnings("quokka"), ["Written before the root cause was retracted."]);
+  assert.match(readPart(await (await ada.get("/search?q=zeppelin")).text(), 'aria-label="Results"', "</ol>"), /Depends on a retracted claim/);
+  const { items } = await restClient(server.address, token, "").call("/incidents?text=zeppelin");
+  assert.deepEqual(items.map((found) => [found.slug, found.summary_warning, found.matches[0].warning]), [[slug, "Depends on a retracted claim: H-1.", "Depends on a retracted claim."]]);
+});
+
+test("the timeline flags an entry that rests on a retracted finding, and cites it once", async () => {
+  const { send, retract, readPage } = await investigate("Throttled");
+  await send("save-entry", { at: "", text: "Throttling began (F-1)" });
+  await retract();
+  const [row] = (await readPage("/timeline")).match(/<li class="row entry">(?:(?!<\/li>).)*Throttling began.*?<\/li>/s);
+  assert.equal(row.match(/data-item="F-1"/g).length, 1);
+  assert.match(row, /Depends on a retracted claim/);
+});
+
+test("without scripts, the dialog of a merge chooses nothing, and says which choice rules a hypothesis out", async () => {
+  const { send, readPage } = await investigate("Merged");
+  await send("note-hunch", { text: "It is DNS." });
+  const html = await readPage("/hypotheses?dialog=merge-hypothesis&item=H-2");
+  assert.doesNotMatch(html.match(/<dialog.*?<\/dialog>/s)[0], /\b(checked|selected)\b/);
+  assert.deepEqual(readDialog(html).match(/Merging rules out H-\d/g), ["Merging rules out H-3"]);
+});

@@ -37,9 +37,10 @@ test("more queries add nothing to the data that opens an incident, and its page 
   const after = await measureOpeningData(browser, room);
   assert.ok(after < 1.05 * before, `${before} bytes, then ${after}`);
 
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}?tab=activity`);
+  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}?tab=actions`);
   await runQueries(room, 76, 76);
-  await page.locator("#note").getByRole("link", { name: "E-76" }).waitFor();
+  await room.ada.send("add-action", { slug: room.slug, text: "Restart it.", status: "proposed" });
+  await page.locator("#note").getByText("Restart it").first().waitFor();
   // The note is rendered for the first time, with the parser that came with the state.
   await room.ada.send("write-paragraph", { slug: room.slug, text: "It is **up** in E-1." });
   await page.getByRole("tab", { name: "Running note" }).click();
@@ -49,7 +50,7 @@ test("more queries add nothing to the data that opens an incident, and its page 
 });
 
 test("the overview renders Markdown and previews an item before any event has arrived", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy?tab=activity");
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy?tab=actions");
   await page.getByRole("tab", { name: "Running note" }).click();
   await page.locator("#note .prose a.chip:visible").first().hover();
   await page.getByRole("tooltip").waitFor();

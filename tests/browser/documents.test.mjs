@@ -188,7 +188,7 @@ test("the brief has the summary of the last pass, the open questions and the own
   await complete("End pass", { Conclusions: "The lock (F-1)." });
   await sheet.getByText("The lock (F-1).").waitFor();
   await sheet.getByRole("row", { name: /How many wait\?.*Not answered yet/ }).waitFor();
-  await sheet.getByRole("cell", { name: "Ada" }).waitFor();
+  await sheet.locator("#streams").getByRole("cell", { name: "Ada" }).first().waitFor();
 });
 
 test("the findings file has each finding with its fix and its exact query", async () => {

@@ -41,7 +41,7 @@ test("a merge gives one row the findings of another, until it is undone on the o
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
   const moved = row(page, "H-6").getByRole("group", { name: "For" }).getByText("F-23");
   await chooseFromMenu(row(page, "H-5"), "Actions for H-5", "Merge with another hypothesis");
-  await dialog(page).getByLabel("Merge into").selectOption("H-6");
+  await dialog(page).getByRole("radio", { name: /, H-6\)/ }).check();
   assert.deepEqual(await findBarriers(page), []);
   await submitDialog(dialog(page), "Merge");
   await row(page, "H-5").waitFor({ state: "detached" });

@@ -261,9 +261,9 @@ step("each engineer arrives at a brief with their own stream and a first task", 
   await join(max, forMetrics);
   await join(lena, forCode);
 
-  await expectText(region(max, "Where things stand"), ["NotificationsSentLow", "Coordinator Ada", `Your stream ${METRICS}`], [CODE]);
-  await expectText(region(lena, "Where things stand"), ["NotificationsSentLow", "Coordinator Ada", `Your stream ${CODE}`], [METRICS]);
-  for (const engineer of [max, lena]) await expectText(region(engineer, "Your first task"), [/Check this lead|Look for what changed/]);
+  for (const engineer of [max, lena]) await expectText(main(engineer), ["NotificationsSentLow", "Coordinator: Ada"]);
+  await expectText(region(max, "Your first task"), ["Look for what changed", `Open ${METRICS}`], [CODE]);
+  await expectText(region(lena, "Your first task"), ["Look for what changed", `Open ${CODE}`], [METRICS]);
   await expectInboxes({});
   await goTo(max, METRICS);
   await goTo(lena, CODE);
@@ -376,7 +376,7 @@ step("the test rules H-2 out, and no status still calls it leading", async () =>
   await expectText(region(wall, "Status"), [`Out of date: “${TRIGGER}” was ruled out`]);
   await region(wall, "Hypotheses").filter({ hasText: `Ruled out${TRIGGER}` }).waitFor();
   const copy = await readChatCopy(ada);
-  assert.match(copy, /^Status .*: Out of date\. H-2 was ruled out/m);
+  assert.match(copy, /^Status .*: Out of date\. “.*” was ruled out/m);
   assert.doesNotMatch(copy, /leading/i);
 });
 
@@ -449,7 +449,7 @@ step("the disputed finding is marked on each screen, in the drafts and in print"
   await expectText(ada.page.locator("#F-7"), ["Nobody has settled this dispute yet."]);
   await expectText(status(ada), [`Out of date: “${WRONG_STEP}” was disputed`, /Draft .*A finding is disputed/]);
   await expectText(region(wall, "Hypotheses"), [`“${WRONG_STEP}” is disputed`]);
-  assert.match(await readChatCopy(ada), new RegExp(`F-7: ${WRONG_STEP} \\(disputed\\)`));
+  assert.match(await readChatCopy(ada), new RegExp(`Out of date\\. “${WRONG_STEP}” was disputed`));
   assert.match(await readPrinted("internal"), new RegExp(`${WRONG_STEP}[^A-Z]*Disputed`));
   assert.match(await readPrinted("management"), /based on a disputed finding/);
   assert.deepEqual(await findBarriers(lena.page), []);

@@ -25,8 +25,8 @@ fn only_markup_that_was_escaped_elsewhere_is_trusted() {
         ("crates/core-services/src/renderer.rs", 1),
         // The trait `Resolver` returns strings.
         ("crates/ledger/src/text/html.rs", 2),
-        // The style sheet, and the charts and drawings that arrive as strings.
-        ("crates/report/src/html.rs", 3),
+        // The style sheet, and the drawings that arrive as strings.
+        ("crates/report/src/html.rs", 2),
         // The trait `DraftControls` returns strings.
         ("crates/report/src/html/report/editing.rs", 2),
         // `crates/workflows/src/exports/stored_markup.rs` checks a chart that comes from storage.

@@ -7,7 +7,6 @@ use ledger::id::{EvidenceId, Slug};
 use ledger::replay::ratings::Ratings;
 use leptos::prelude::*;
 use report::Difference;
-use report::pages::BriefPage;
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
 use service_types::records::{
@@ -73,25 +72,6 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
         &document(&then).ok_or(ApiError::Missing)?,
         &document(&snapshot.state).ok_or(ApiError::Missing)?,
     ))
-}
-
-/// The handover brief for the next coordinator.
-#[server(name = ReadBrief, prefix = "/rpc", endpoint = "brief", input = GetUrl, output = Text)]
-pub async fn brief(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<BriefPage>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
-    let numbers = backend.calculations.list_number_points(&session, &slug, &snapshot.state).await?;
-    let view = report::pages::brief_page_as_of(
-        &numbers.mark(&snapshot.state),
-        &snapshot.names,
-        &snapshot.frame.me.actor.id,
-        at.map_or(snapshot.frame.now, |at| at.min(snapshot.frame.now)),
-    )
-    .ok_or(ApiError::Missing)?;
-    Ok(Page { frame: snapshot.frame, view })
 }
 
 /// Searches all incidents.

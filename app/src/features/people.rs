@@ -1,6 +1,5 @@
 //! An incident's members: roles, handover, invitations and agents.
 
-pub(crate) mod arrival;
 pub(crate) mod connection;
 pub(crate) mod dialogs;
 mod handover;
@@ -12,3 +11,4 @@ pub(crate) mod secret;
 mod takeover;
 pub(crate) mod tokens;
 mod visibility;
+pub(crate) mod welcome;

@@ -10,6 +10,6 @@ mod figure_dialog;
 pub(crate) mod follow_ups;
 mod open_points;
 pub(crate) mod page;
-pub(crate) mod preview;
+mod revision;
 mod unfinished;
 pub(crate) mod versions;

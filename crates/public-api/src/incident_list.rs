@@ -61,7 +61,7 @@ pub(crate) async fn list_incidents(
     let keyed = (0..summaries.len() as u64).rev().zip(summaries);
     let rest = keyed.filter(|(key, _)| pager.cursor.is_none_or(|cursor| *key <= cursor));
     let (items, next_cursor) =
-        pager.fill(rest.map(|(key, one)| (key, Incident::new(engine, one.row, one.private))));
+        pager.fill(rest.map(|(key, one)| (key, Incident::from_summary(engine, one))));
     Ok(IncidentPage { items, next_cursor, incomplete: None })
 }
 
@@ -89,7 +89,7 @@ async fn search(
         };
         let hits = found.hits.iter().filter(|hit| hit.slug == *slug);
         let matches = hits.take(MAX_MATCHES).map(describe_match).collect();
-        let incident = Incident::new(client.engine(), summary.row.clone(), summary.private);
+        let incident = Incident::from_summary(client.engine(), summary.clone());
         rows.push((position, incident.with_matches(matches, load_lessons(client, slug).await?)));
         // One row beyond the page is enough for the cursor, and saves loading the other incidents.
         if pager.limit.is_some_and(|limit| rows.len() > limit) {
@@ -106,13 +106,19 @@ async fn load_lessons(client: &Client, slug: &Slug) -> Result<Option<Lessons>, P
 }
 
 fn describe_match(hit: &Hit) -> IncidentMatch {
-    let warning = hit.chip.as_ref().and_then(|chip| match chip.standing {
-        ItemStatus::Fallen => Some("Retracted."),
-        ItemStatus::Refuted => Some("Refuted."),
-        ItemStatus::CitesFallen => Some("Depends on a retracted claim."),
+    let id = hit.thing.map(String::from);
+    IncidentMatch { id, excerpt: hit.excerpt.clone(), warning: warn_of_hit(hit) }
+}
+
+/// What is wrong with the item, or else with the text that matched.
+pub(crate) fn warn_of_hit(hit: &Hit) -> Option<String> {
+    let of_item = hit.chip.as_ref().and_then(|chip| match chip.standing {
+        ItemStatus::Fallen => Some("Retracted"),
+        ItemStatus::Refuted => Some("Refuted"),
+        ItemStatus::CitesFallen => Some("Depends on a retracted claim"),
         ItemStatus::Stands | ItemStatus::Amended | ItemStatus::Pending => None,
     });
-    IncidentMatch { id: hit.thing.map(String::from), excerpt: hit.excerpt.clone(), warning }
+    of_item.or(hit.warning.as_deref()).map(|warning| format!("{warning}."))
 }
 
 /// The incidents in which a credential could work, newest first.

@@ -1,4 +1,4 @@
-//! The handover brief for the next coordinator.
+//! The brief for the next coordinator, and for anybody who joins late.
 //!
 //! The brief starts with the `present` state and the `news` of the last shift. The rest is for
 //! looking things up.
@@ -26,7 +26,7 @@ use news::News;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use views::action_summary::action_summaries;
-use views::context::claim_text;
+use views::context::{claim_text, find_name};
 use views::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
 use views::hypothesis_standing::list_waiting_questions;
 use views::item_title::item_title;
@@ -45,24 +45,23 @@ pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
 }
 
 /// The brief for somebody who reads it at `now`. Returns `None` before the incident is opened.
-pub(crate) fn brief_as_of(state: &State, names: &Names, now: Micros) -> Option<Document> {
+pub fn brief_as_of(state: &State, names: &Names, now: Micros) -> Option<Document> {
     let now = now.max(state.at);
     let incident = state.incident.as_ref()?;
     let mut facts = summary::list_facts(state, incident);
     facts.extend(
-        name_of(names, &incident.coordinator)
-            .map(|name| ("Coordinator".to_owned(), name.to_owned())),
+        find_name(names, &incident.coordinator).map(|name| ("Coordinator".to_owned(), name)),
     );
     facts.extend(state.update_due.map(|due| ("Next update".to_owned(), format_time(due))));
     facts.push(("As of".to_owned(), format_time(now)));
     let mut sections = build_first_part(state, names, now);
     sections.extend([
         section("description", "Description", describe_incident(state, incident)),
-        section("live", "Hypotheses", list_hypotheses(state)),
+        section("live", "Hypotheses", list_hypotheses(state, names)),
         section("findings", "Key findings", list_key_findings(state)),
         section("charts", "Charts", list_key_charts(state)),
         section("timeline", "Timeline", list_key_entries(state)),
-        section("questions", "Open questions", list_open_questions(state)),
+        section("questions", "Open questions", list_open_questions(state, names)),
         section("decisions", "Actions", list_actions(state, names)),
         section("contradictions", "Open contradictions", list_contradictions(state)),
         section("fell", "Recent retractions", list_retractions(state)),
@@ -75,8 +74,8 @@ pub(crate) fn brief_as_of(state: &State, names: &Names, now: Micros) -> Option<D
 
 /// The present state is never cut, so the news get the words that it leaves.
 fn build_first_part(state: &State, names: &Names, now: Micros) -> Vec<Section> {
-    let present = present::list_sections(state, now);
-    let mut news = News::collect(state, now);
+    let present = present::list_sections(state, names, now);
+    let mut news = News::collect(state, names, now);
     loop {
         let mut sections = present.clone();
         sections.push(news.to_section());
@@ -96,8 +95,14 @@ fn count_words(document: &Document) -> usize {
     texts.flat_map(|text| text.split_whitespace()).count()
 }
 
-fn name_of<'a>(names: &'a Names, actor: &ActorId) -> Option<&'a str> {
-    names.0.get(actor).map(|known| known.name.as_str())
+/// A person's name as Markdown. It is empty if the name is unknown.
+fn name_person(names: &Names, actor: &ActorId) -> String {
+    escape_markdown(&find_name(names, actor).unwrap_or_default())
+}
+
+/// Such as `Status by Ada`, as plain text.
+fn add_author(title: &str, names: &Names, author: &ActorId) -> String {
+    find_name(names, author).map_or_else(|| title.to_owned(), |name| format!("{title} by {name}"))
 }
 
 fn describe_incident(state: &State, incident: &Incident) -> Vec<Block> {
@@ -130,18 +135,23 @@ fn summarize_last_pass(state: &State) -> Vec<Block> {
         .collect()
 }
 
-fn list_hypotheses(state: &State) -> Vec<Block> {
+/// A retracted hypothesis is among the retractions.
+fn list_hypotheses(state: &State, names: &Names) -> Vec<Block> {
     let mut summaries = hypothesis_summaries(state);
-    summaries.retain(|summary| {
-        !matches!(summary.status, HypothesisStatus::Hunch | HypothesisStatus::Retracted)
-    });
+    summaries.retain(|summary| summary.status != HypothesisStatus::Retracted);
     let rows = summaries.into_iter().filter_map(|summary| {
-        let text = single_line(&state.hypotheses.get(&summary.id)?.text);
+        let hypothesis = state.hypotheses.get(&summary.id)?;
         let tests = (summary.tests > 0).then(|| format!("{} of {}", summary.passed, summary.tests));
-        let tests = tests.unwrap_or_default();
-        Some([summary.id.to_string(), format!("**{}**", summary.label(state)), text, tests])
+        Some([
+            summary.id.to_string(),
+            format!("**{}**", summary.label(state)),
+            single_line(&hypothesis.text),
+            name_person(names, &hypothesis.noted.by),
+            tests.unwrap_or_default(),
+        ])
     });
-    let mut blocks = table(["ID", "Status", "Hypothesis", "Tests passed"], rows.collect());
+    let columns = ["ID", "Status", "Hypothesis", "Added by", "Tests passed"];
+    let mut blocks = table(columns, rows.collect());
     blocks.extend(list_written_steps(state));
     blocks
 }
@@ -228,14 +238,15 @@ fn list_key_entries(state: &State) -> Vec<Block> {
     table(["Time", "Event"], rows.collect())
 }
 
-fn list_open_questions(state: &State) -> Vec<Block> {
+fn list_open_questions(state: &State, names: &Names) -> Vec<Block> {
     let rows = list_waiting_questions(state).map(|question| {
         let status = if question.taken.is_some() { "In progress" } else { "Not answered yet" };
+        let asked = add_author(&format_time(question.asked.at), names, &question.asked.by);
         [
             question.id.to_string(),
             format!("{}{}", describe_question(question), cite(question.refutes)),
             escape_markdown(&stream_name(state, &question.stream)),
-            format_time(question.asked.at),
+            escape_markdown(&asked),
             status.to_owned(),
         ]
     });
@@ -252,15 +263,23 @@ fn list_actions(state: &State, names: &Names) -> Vec<Block> {
             (None, Some((_, false, why))) => format!(": {}", single_line(why)),
             _ => String::new(),
         };
+        let who = match &action.done {
+            Some(done) if done.by.is_empty() => name_person(names, &done.recorded.by),
+            Some(done) => escape_markdown(&done.by),
+            None => (state.assignee(action.id))
+                .map(|assignment| name_person(names, &assignment.person))
+                .unwrap_or_default(),
+        };
         let done = action.done.as_ref().map_or("Not done".to_owned(), |done| format_time(done.at));
         Some([
             action.id.to_string(),
             single_line(&action.text),
+            who,
             done,
             escape_markdown(&judge_action(state, action).describe()) + &remark,
         ])
     });
-    table(["ID", "Action", "Done", "Status"], rows.collect())
+    table(["ID", "Action", "Who", "Done", "Status"], rows.collect())
 }
 
 fn list_contradictions(state: &State) -> Vec<Block> {
@@ -295,11 +314,11 @@ fn list_flagged(state: &State) -> Vec<Block> {
 
 fn list_streams(state: &State, names: &Names) -> Vec<Block> {
     let rows = state.streams.iter().map(|stream| {
-        let owner = stream
-            .owner
-            .as_ref()
-            .map_or("Unassigned", |owner| name_of(names, owner).unwrap_or("Assigned"));
-        [stream.name.as_str(), stream.source.as_deref().unwrap_or_default(), owner]
+        let owner = match &stream.owner {
+            Some(owner) => find_name(names, owner).unwrap_or_else(|| "Assigned".to_owned()),
+            None => "Unassigned".to_owned(),
+        };
+        [stream.name.as_str(), stream.source.as_deref().unwrap_or_default(), owner.as_str()]
             .map(escape_markdown)
     });
     table(["Stream", "Source", "Owner"], rows.collect())

@@ -1,16 +1,13 @@
-//! Renders a document or a report as HTML. The preview and the exported file share this code.
+//! Renders the brief or a report as HTML. The preview and the exported file share this code.
 
+pub(super) mod brief;
 mod report;
 
 pub(super) use report::Editing;
 
-use super::excerpt::draw_excerpt;
 use super::format::{SEVERITY, STATUS, format_severity};
-use super::output::{ImageUrls, Numbering, POST_MORTEM, mark_doubts};
-use super::{
-    APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
-    OPEN_POINTS, Section, list_row_ids,
-};
+use super::output::{ImageUrls, Numbering, mark_doubts};
+use super::{Block, DRAFT, OPEN_POINTS};
 use crate::model::{Reference, TagTone, tones};
 use evidence::display::shorten;
 use ledger::id::{AnyId, EvidenceId};
@@ -26,28 +23,6 @@ const MAX_NOWRAP_CHARS: usize = 22;
 const MAX_IMAGE_COPIES: usize = 3;
 /// As much of a title as fits on one line beside the page number.
 const MAX_FOOTER_CHARS: usize = 95;
-
-/// Renders a self-contained, printable file with the CSS in `style` embedded.
-pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
-    html_with_attachments(document, style, options, &Attachments::default())
-}
-
-/// Like [`html`], with images, which must have `data:` URLs, and excerpts.
-pub(crate) fn html_with_attachments(
-    document: &Document,
-    style: &str,
-    options: ExportOptions<'_>,
-    attachments: &Attachments,
-) -> String {
-    let ExportOptions { lint: open_points, charts, .. } = options;
-    let article =
-        Article { kind: POST_MORTEM, open_points, charts, attachments, incident_url: None }
-            .draw(document);
-    let provenance = options.describe_provenance(document);
-    let body =
-        format_html!("<main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n");
-    render_file(POST_MORTEM, &document.title, style, &body)
-}
 
 /// `kind` may be empty.
 fn render_file(kind: &str, title: &str, style: &str, body: &Html) -> String {
@@ -83,67 +58,6 @@ fn format_page_style(kind: &str, title: &str) -> String {
     format!("--page-title:'{kind}{separator}{text}'")
 }
 
-/// Settings for rendering the content of a document.
-pub struct Article<'a> {
-    /// Shown above the title.
-    pub kind: &'a str,
-    pub open_points: &'a [String],
-    /// The markup of each chart.
-    pub charts: &'a Charts,
-    pub attachments: &'a Attachments,
-    /// Set on a page of Inquest, where IDs link to their items and the title is an `<h2>`.
-    pub incident_url: Option<&'a str>,
-}
-
-impl Article<'_> {
-    pub fn render(&self, document: &Document) -> String {
-        self.draw(document).into_string()
-    }
-
-    fn draw(&self, document: &Document) -> Html {
-        let listed = list_row_ids(&document.sections);
-        let mut writer = Writer::new(self.incident_url, &self.attachments.images, listed);
-        let facts: Html =
-            document.facts.iter().map(|(name, value)| render_fact(name, value)).collect();
-        let mut out = format_html!(
-            "<header><p class=\"meta\">{} · All times are UTC</p>\n{}\
-             <p class=\"sheet-facts\">{facts}</p></header>\n",
-            self.kind,
-            writer.render_heading(0, "sheet-title", &document.title)
-        );
-        for section in &document.sections {
-            writer.retracted = document.retracted_in(section);
-            out += self.render_section(&mut writer, section);
-        }
-        out + writer.render_open_points(self.open_points, "sheet-heading")
-    }
-
-    fn render_section(&self, writer: &mut Writer<'_>, section: &Section) -> Html {
-        let class = match section.anchor.as_str() {
-            KEY_FIGURES | LEAD_CHART => "sr-only",
-            APPENDIX => "sheet-title",
-            _ => "sheet-heading",
-        };
-        let heading = writer.render_heading(1, class, &section.heading);
-        let render_block = |block: &Block| match block {
-            Block::Table { rows, .. } if section.anchor == KEY_FIGURES => {
-                writer.render_key_figures(rows.iter().filter_map(|row| row.first().zip(row.last())))
-            }
-            Block::Chart { of, caption } => writer.render_figure(&self.render_chart(*of), caption),
-            _ => writer.render_block(&section.heading, block),
-        };
-        let blocks: Html = section.blocks.iter().map(render_block).collect();
-        format_html!("<section id=\"{}\">\n{heading}{blocks}</section>\n", section.anchor)
-    }
-
-    fn render_chart(&self, of: AnyId) -> Html {
-        match self.attachments.excerpts.get(&of) {
-            Some(text) => draw_excerpt(text),
-            None => Html::trust(self.charts.get(&of).map(ToString::to_string).unwrap_or_default()),
-        }
-    }
-}
-
 /// Returns `None` for a fact that is shown as text instead of a badge.
 fn find_fact_tone(name: &str, value: &str) -> Option<TagTone> {
     match (name, value) {
@@ -154,20 +68,6 @@ fn find_fact_tone(name: &str, value: &str) -> Option<TagTone> {
         (STATUS, _) => Some(tones::of_incident_label(value)),
         _ => None,
     }
-}
-
-fn render_fact(name: &str, value: &str) -> Html {
-    let Some(tone) = find_fact_tone(name, value) else {
-        return format_html!("<span class=\"meta\">{name}: {value}</span>\n");
-    };
-    let class = match tone {
-        TagTone::Bad => "danger",
-        TagTone::Doubtful => "warning",
-        TagTone::Good => "success",
-        TagTone::Neutral => "neutral",
-    };
-    let solid = if name == SEVERITY && tone != TagTone::Neutral { "solid " } else { "" };
-    format_html!("<span class=\"badge {solid}{class}\">{value}</span>\n")
 }
 
 /// Renders the texts and blocks that documents and reports have in common.
@@ -301,7 +201,7 @@ impl<'a> Writer<'a> {
             .skip(usize::from(has_marks))
             .map(|name| format_html!("<th scope=\"col\">{name}</th>"))
             .collect();
-        let body: Html = rows.iter().map(|row| self.render_row(row, has_marks)).collect();
+        let body: Html = rows.iter().map(|row| self.render_row(columns, row, has_marks)).collect();
         format_html!(
             "<div class=\"sheet-table\" tabindex=\"0\" role=\"group\" aria-label=\"{label}\">\
              <table><thead><tr>{head}</tr></thead>\n<tbody>\n{body}</tbody></table></div>\n"
@@ -310,7 +210,7 @@ impl<'a> Writer<'a> {
 
     /// The first row that starts with an ID is the link target for that ID. With `has_mark`, the ID
     /// follows the row's longest text instead of having a column.
-    fn render_row(&mut self, row: &[Prose], has_mark: bool) -> Html {
+    fn render_row(&mut self, columns: &[String], row: &[Prose], has_mark: bool) -> Html {
         let id = find_row_id(row);
         let mut out = match id {
             Some(id) if self.anchored.insert(id) => format_html!("<tr id=\"{id}\">"),
@@ -327,7 +227,12 @@ impl<'a> Writer<'a> {
             if let Some(mark) = mark.as_ref().filter(|_| Some(index) == longest) {
                 text = format_html!("{text} {mark}");
             }
-            out += format_html!("<td class=\"markdown{class}\">{text}</td>");
+            // A narrow page stacks the cells of a row, and names each but the longest.
+            let column =
+                columns.get(index).filter(|_| self.opens_items() && Some(index) != longest);
+            let label =
+                column.map(|name| format_html!(" data-label=\"{name}\"")).unwrap_or_default();
+            out += format_html!("<td class=\"markdown{class}\"{label}>{text}</td>");
         }
         out + format_html!("</tr>\n")
     }
@@ -373,109 +278,5 @@ impl Resolver for Writer<'_> {
             id if self.retracted.contains(&id) => "(retracted)".to_owned(),
             _ => String::new(),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::RETRACTIONS;
-
-    static NO_CHARTS: Charts = Charts::new();
-
-    fn options(lint: &[String]) -> ExportOptions<'_> {
-        ExportOptions { exporter: "", lint, head: "00", charts: &NO_CHARTS, has_files: false }
-    }
-
-    fn document(blocks: Vec<Block>) -> Document {
-        let section = Section { anchor: "x".to_owned(), heading: "H".to_owned(), blocks };
-        Document {
-            title: "T <1>".to_owned(),
-            facts: Vec::new(),
-            lint: Vec::new(),
-            sections: vec![section],
-            fallen: Vec::new(),
-            seq: 7,
-        }
-    }
-
-    #[test]
-    fn user_text_is_escaped() {
-        let written = Block::Prose(Prose(
-            "<script>alert(1)</script> & `<b>` [x](https://a.example/?q=\"y)".to_owned(),
-        ));
-        let out = html(&document(vec![written]), "", options(&["<i>".to_owned()]));
-        assert!(
-            !out.contains("<script") && !out.contains("<i>") && out.contains("T &lt;1&gt;"),
-            "{out}"
-        );
-        assert!(out.contains("<code>&lt;b&gt;</code>"), "{out}");
-    }
-
-    #[test]
-    fn an_incidents_state_has_the_colour_of_the_header() {
-        let tones = [
-            ("Investigating", "danger"),
-            ("Mitigated", "warning"),
-            ("Resolved", "success"),
-            ("Closed", "neutral"),
-        ];
-        for (state, tone) in tones {
-            assert!(
-                render_fact(STATUS, state).as_str().contains(&format!("\"badge {tone}\"")),
-                "{state}"
-            );
-        }
-    }
-
-    #[test]
-    fn on_a_page_the_id_of_a_row_follows_its_text() {
-        let columns = ["ID", "Event", "Time"].map(str::to_owned);
-        let row = ["F-7", "The disk is full.", "10:00"].map(|cell| Prose(cell.to_owned()));
-        let images = ImageUrls::default();
-        let mut writer = Writer::new(Some("/i/outage"), &images, BTreeSet::new());
-        let out = writer.render_table("News", &columns, &[row.to_vec()]).into_string();
-        assert!(!out.contains(">ID<") && !out.contains("scope=\"row\""), "{out}");
-        assert!(out.contains("The disk is full. <a class=\"chip\" data-item=\"F-7\""), "{out}");
-    }
-
-    #[test]
-    fn an_id_without_a_row_is_not_a_link() {
-        let out =
-            html(&document(vec![Block::Prose(Prose("see Q-4".to_owned()))]), "", options(&[]));
-        assert!(out.contains("<p>see Q-4</p>"), "{out}");
-    }
-
-    #[test]
-    fn retracted_ids_are_flagged_outside_the_retractions_section() {
-        let prose = || vec![Block::Prose(Prose("see F-7".to_owned()))];
-        let mut named = document(prose());
-        named.fallen = vec!["F-7".parse().unwrap()];
-        named.sections.push(Section {
-            anchor: RETRACTIONS.to_owned(),
-            heading: "R".to_owned(),
-            blocks: prose(),
-        });
-        let out = html(&named, "", options(&[]));
-        assert_eq!(out.matches("F-7 (retracted)</p>").count(), 1, "{out}");
-        assert_eq!(out.matches("F-7</p>").count(), 1, "{out}");
-    }
-
-    #[test]
-    fn an_id_links_to_its_row() {
-        let rows = vec![vec![Prose("E-17".to_owned()), Prose("see E-17".to_owned())]];
-        let out = html(
-            &document(vec![Block::Table {
-                columns: vec!["Id".to_owned(), "What".to_owned()],
-                rows,
-            }]),
-            "",
-            options(&[]),
-        );
-        assert!(
-            out.contains("<tr id=\"E-17\">")
-                && out.contains("see <a class=\"chip\" href=\"#E-17\">E-17</a>"),
-            "{out}"
-        );
     }
 }

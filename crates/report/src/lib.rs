@@ -14,7 +14,6 @@ mod customer;
 pub mod diff;
 pub mod draft;
 mod evidence_list;
-mod excerpt;
 mod figures;
 mod findings;
 mod format;
@@ -31,7 +30,6 @@ pub mod pages;
 pub mod placed_figures;
 mod profile;
 pub mod published;
-mod quotes;
 mod references;
 pub mod retraction_preview;
 mod sections;
@@ -42,13 +40,11 @@ mod verdicts;
 mod withdrawn_cause;
 mod wording;
 
-pub(crate) use brief::brief_as_of;
-pub use brief::brief_with_names;
+pub use brief::{brief_as_of, brief_with_names};
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};
-pub use excerpt::render_excerpt;
 pub use findings::{findings_file, findings_file_with_names};
-pub use html::{Article, html};
+pub use html::brief::render_brief;
 pub(crate) use lint::list_gaps;
 pub use lint::{IMPACT_GAP, Lint, UNRESOLVED_GAP, lint};
 pub use markdown::{chart_file, markdown};
@@ -56,18 +52,17 @@ pub use note::running_note_with_names;
 pub use output::{ImageUrls, ReportExport, ReportMedia};
 pub use own_sections::SectionTemplate;
 pub use profile::{build, build_report, build_with_number_points, for_profile};
-pub use quotes::Quote;
 pub use sections::heading;
 pub use unmatched::{
     Doubt, DoubtfulNumber, NumberMark, NumberPoints, SectionPoint, UnmatchedNumbers,
 };
-pub use withdrawn_cause::describe_correction;
+pub use withdrawn_cause::{WithdrawnPeriod, describe_correction, list_withdrawn_periods};
 
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::{Material, Profile};
 use ledger::model::publication::Appendix;
 use ledger::model::state::{EvidenceKind, Published, State};
-use ledger::text::{Prose, citations, images};
+use ledger::text::{Prose, citations};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -102,11 +97,6 @@ impl Document {
         Self { title, facts, lint: Vec::new(), sections, fallen: retracted, seq: state.seq }
     }
 
-    /// The image evidence that is embedded in the text.
-    pub fn list_images(&self, state: &State) -> Vec<EvidenceId> {
-        images_in(&self.sections).into_iter().filter(|id| is_image(state, *id)).collect()
-    }
-
     /// The IDs to flag as retracted in `section`.
     fn retracted_in(&self, section: &Section) -> &[AnyId] {
         if section.anchor == RETRACTIONS { &[] } else { &self.fallen }
@@ -125,7 +115,6 @@ fn mark_published(facts: &mut Vec<(String, String)>, version: &Published) {
 // Anchors of the sections that are rendered specially.
 const KEY_FIGURES: &str = "key-figures";
 const LEAD_CHART: &str = "key-chart";
-const APPENDIX: &str = "appendix";
 const RETRACTIONS: &str = "retractions";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -196,15 +185,6 @@ impl Block {
 /// Rendered SVG charts, keyed by the item they plot.
 pub type Charts = BTreeMap<AnyId, Arc<str>>;
 
-/// Content that a document refers to, but that is stored outside the ledger.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Attachments {
-    /// The URL of each image.
-    pub images: BTreeMap<EvidenceId, String>,
-    /// The text of each [`Quote`].
-    pub excerpts: BTreeMap<AnyId, String>,
-}
-
 /// Inputs to an export other than the document.
 #[derive(Clone, Copy)]
 pub struct ExportOptions<'a> {
@@ -238,14 +218,6 @@ fn drawing_file(number: usize) -> String {
     format!("charts/timeline-{}.svg", number + 1)
 }
 
-/// Returns the items that need a chart.
-pub fn charts_of(document: &Document) -> Vec<AnyId> {
-    let blocks = document.sections.iter().flat_map(|section| &section.blocks);
-    blocks
-        .filter_map(|block| if let Block::Chart { of, .. } = block { Some(*of) } else { None })
-        .collect()
-}
-
 /// Builds the internal post-mortem with the default appendices; `None` before the incident is
 /// opened.
 pub fn post_mortem(state: &State) -> Option<Document> {
@@ -258,26 +230,12 @@ pub(crate) fn ids_of(document: &Document) -> Vec<AnyId> {
     cited_in(&document.sections).filter(|id| seen.insert(*id)).collect()
 }
 
-/// Whether the document is for the team. A sentence may name evidence for any audience, so a
-/// post-mortem, which has a version, counts as internal only if it lists evidence.
-pub fn is_internal(document: &Document) -> bool {
-    let has_version = document.facts.iter().any(|(name, _)| name.starts_with(DRAFT.0));
-    let ids =
-        if has_version { list_row_ids(&document.sections) } else { ids_in(&document.sections) };
-    ids.iter().any(|id| matches!(id, AnyId::EvidenceId(_)))
-}
-
 fn cited_in(sections: &[Section]) -> impl Iterator<Item = AnyId> {
     sections.iter().flat_map(Section::texts).flat_map(|text| citations(&text.0)).map(|(id, _)| id)
 }
 
 fn ids_in(sections: &[Section]) -> BTreeSet<AnyId> {
     cited_in(sections).collect()
-}
-
-fn images_in(sections: &[Section]) -> BTreeSet<EvidenceId> {
-    let texts = sections.iter().flat_map(Section::texts).filter(|text| text.0.contains("!["));
-    texts.flat_map(|text| images(&text.0)).collect()
 }
 
 /// The IDs that start a table row. Only these can be looked up in the document.

@@ -3,41 +3,30 @@
 mod report;
 
 use super::output::{ImageUrls, Numbering};
-use super::{Attachments, Block, Charts, Document, ExportOptions, OPEN_POINTS, drawing_file};
+use super::{Block, Document, ExportOptions, OPEN_POINTS, drawing_file};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::text::tokens::{Token, tokenize, tokenize_line};
-use ledger::text::{
-    Citation, Prose, Resolver, code_block, escape_markdown, markdown_table, write_markdown,
-};
+use ledger::text::{Citation, Prose, Resolver, escape_markdown, markdown_table, write_markdown};
 
 /// Renders a document. Charts are referenced as separate files; see [`chart_file`].
 pub fn markdown(document: &Document, options: ExportOptions<'_>) -> String {
-    markdown_with_attachments(document, options, &Attachments::default())
-}
-
-/// Like [`markdown`], with images and excerpts.
-pub(crate) fn markdown_with_attachments(
-    document: &Document,
-    options: ExportOptions<'_>,
-    attachments: &Attachments,
-) -> String {
-    let mut writer = Writer::new(&attachments.images, options.has_files);
+    let images = ImageUrls::new();
+    let mut writer = Writer::new(&images, options.has_files);
     let facts: Vec<String> =
         document.facts.iter().map(|(name, value)| format!("{name}: {value}")).collect();
     let mut blocks = vec![format!("# {}", escape_markdown(&document.title)), render_list(&facts)];
     let has_charts = !options.charts.is_empty();
     // Without charts, a section of nothing but their captions is left out.
-    let is_shown = |block: &Block| match block {
-        Block::Chart { of, .. } => has_charts || attachments.excerpts.contains_key(of),
-        _ => true,
-    };
+    let is_shown = |block: &Block| has_charts || !matches!(block, Block::Chart { .. });
     for section in document.sections.iter().filter(|section| section.blocks.iter().any(is_shown)) {
         writer.retracted = document.retracted_in(section);
         blocks.push(format!("## {}", escape_markdown(&section.heading)));
         for block in &section.blocks {
             blocks.push(writer.render_block(block));
-            if let Block::Chart { of, .. } = block {
-                blocks.extend(render_chart(*of, options.charts, attachments));
+            if let Block::Chart { of, .. } = block
+                && options.charts.contains_key(of)
+            {
+                blocks.push(format!("![Chart]({})", chart_file(*of)));
             }
         }
     }
@@ -57,14 +46,6 @@ pub fn chart_file(of: AnyId) -> String {
 
 fn render_list(items: &[String]) -> String {
     items.iter().map(|item| format!("- {}", escape_markdown(item))).collect::<Vec<_>>().join("\n")
-}
-
-fn render_chart(of: AnyId, charts: &Charts, attachments: &Attachments) -> Option<String> {
-    match attachments.excerpts.get(&of) {
-        Some(text) => Some(code_block("", text)),
-        None if charts.contains_key(&of) => Some(format!("![Chart]({})", chart_file(of))),
-        None => None,
-    }
 }
 
 /// Renders the texts and blocks that documents and reports have in common.
@@ -170,6 +151,7 @@ impl Resolver for Writer<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Charts;
     use crate::Section;
 
     #[test]

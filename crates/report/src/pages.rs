@@ -1,13 +1,12 @@
-//! The post-mortem and handover brief pages.
+//! The post-mortem's page.
 
 use crate::model::Report;
 use crate::published::LaterRetractions;
 use crate::withdrawn_cause::list_version_warnings;
 use crate::{
     CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
-    brief_as_of, build_report, ids_of, lint,
+    build_report, ids_of, lint,
 };
-use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, EvidenceId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::event::{Part, Profile};
@@ -192,12 +191,6 @@ pub struct VersionRow {
     pub signed_by_me: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BriefPage {
-    pub document: Document,
-    pub chips: Chips,
-}
-
 fn build_page(
     state: &State,
     names: &Names,
@@ -240,17 +233,4 @@ fn build_page(
             .is_some_and(|incident| incident.coordinator == *viewer),
         document,
     }
-}
-
-/// The page of a brief, for somebody who reads it at `now`.
-pub fn brief_page_as_of(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    now: Micros,
-) -> Option<BriefPage> {
-    let document = brief_as_of(state, names, now)?;
-    let mut referenced = ReferencedIds::default();
-    referenced.ids(&ids_of(&document));
-    Some(BriefPage { chips: ViewContext::new(state, names, viewer).chips(&referenced), document })
 }

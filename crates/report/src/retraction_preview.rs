@@ -7,16 +7,15 @@ use super::draft::outline_draft;
 use evidence::display::capitalize;
 use ledger::id::{ActorId, AnyId, RetractionId};
 use ledger::model::actor::Names;
-use ledger::model::entry::{Content, Entry};
 use ledger::model::event::{Event, Profile, RetractionEvent};
 use ledger::model::state::State;
-use ledger::replay::apply::apply;
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::{find_dismissal, root_causes, ruled_out_at};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
 use views::chip::chip_of;
 use views::item_title::item_title;
+use views::simulation::simulate;
 
 /// About two lines of a dialog.
 const MAX_TEXT_CHARS: usize = 110;
@@ -77,17 +76,7 @@ fn simulate_retraction(state: &State, actor: &ActorId, claim: AnyId) -> State {
         why: String::new(),
         believed: String::new(),
     });
-    let entry = Entry {
-        seq: state.seq.saturating_add(1),
-        at: state.at,
-        wall: state.at,
-        actor: actor.clone(),
-        kind: String::new(),
-        event: Content::Event(event),
-    };
-    let mut after = state.clone();
-    apply(&mut after, &entry);
-    after
+    simulate(state, actor, [event])
 }
 
 fn list_summary_texts(after: &State, impact: &RetractionImpact, claim: AnyId) -> Vec<RestingItem> {

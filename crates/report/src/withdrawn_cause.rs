@@ -7,6 +7,8 @@ use ledger::model::command::ReportField;
 use ledger::model::event::Profile;
 use ledger::model::state::{Published, State};
 use ledger::rules::{DismissalKind, find_dismissal, root_causes};
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 #[derive(Clone, Copy)]
 pub(super) struct WithdrawnCause {
@@ -54,6 +56,22 @@ impl WithdrawnCause {
         let written = written.map(|cause| cause.stamp.seq).filter(|seq| *seq > self.withdrawn_seq);
         marked.chain(written).min()
     }
+}
+
+/// The time during which a hypothesis was the root cause, until it was withdrawn.
+#[derive(Serialize, Deserialize)]
+pub struct WithdrawnPeriod {
+    pub events: Range<u64>,
+    /// For a text that one of these events wrote.
+    pub warning: String,
+}
+
+pub fn list_withdrawn_periods(state: &State) -> Vec<WithdrawnPeriod> {
+    let to_period = |cause: WithdrawnCause| WithdrawnPeriod {
+        events: cause.marked_seq..cause.withdrawn_seq,
+        warning: format!("Written before the root cause was {}", cause.name_outcome()),
+    };
+    WithdrawnCause::list(state).map(to_period).collect()
 }
 
 /// What a report for `profile` says beneath its title, as plain text. It quotes nothing from the

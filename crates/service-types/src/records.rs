@@ -127,6 +127,8 @@ pub struct IncidentSummary {
     pub ended: Option<Micros>,
     /// The items that the status summary cites.
     pub chips: Chips,
+    /// Why the status summary is out of date.
+    pub status_warning: Option<String>,
 }
 
 /// The demo's finished investigation.

@@ -1,147 +1,112 @@
-//! The incident as plain text, to paste into a chat.
-//!
-//! The status, the next step, causes and pending actions are whole. Other texts may end in an
-//! ellipsis, and the links lead to the rest.
+//! A short update to paste into a chat: the status, the impact, the next step, the time of the next
+//! update and the link. Its readers cannot open an ID, so it has none.
 
-use crate::context::claim_text;
-use crate::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use crate::item_title::quote_title;
 use crate::wording::status_label;
+use evidence::display::capitalize;
 use evidence::secrets::mask;
-use ledger::id::Slug;
-use ledger::model::state::State;
-use ledger::rules::action_status::pending_actions;
+use ledger::id::{AnyId, Slug};
+use ledger::model::state::{AuthoredText, State};
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::stale::{
-    Invalidation, Purpose, describe_later_events, describe_retractions, list_action_invalidations,
-    list_invalidations,
+    Invalidation, Purpose, check_live_summary, describe_retractions, list_invalidations,
 };
-use ledger::rules::titles::Statement;
-use ledger::rules::{describe_objections, mark_dispute};
-use ledger::text::one_line;
+use ledger::text::{citations, one_line, skip_cited_lines};
 
-/// Limits each list except that of the actions, so that the message is readable on a phone.
-const MAX_ITEMS: usize = 3;
-const MAX_LINE_CHARS: usize = 400;
-const IMPACT: &str = "Impact";
-const RETRACTION_WARNING: &str = " (depends on a retracted claim)";
-
-/// Summarizes the incident with links, without naming people. `base` is the server URL without a
-/// trailing slash. Empty before the incident is opened.
+/// `base` is the server URL without a trailing slash. Empty before the incident is opened.
 pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     let Some(incident) = &state.incident else { return String::new() };
-    let impact = RetractionImpact::of(state);
-    let url = format!("{base}/i/{slug}");
-    let mut status = format!("SEV {} · {}", incident.severity, status_label(incident));
-    let [onset, ..] = ledger::rules::milestone_times(state);
-    status.extend(onset.at.map(|onset| format!(" · Impact began {} UTC", onset.short())));
-    let mut lines = vec![incident.title.clone(), status, url.clone()];
-    lines.extend(state.call_link().map(|link| format!("Call: {link}")));
-    if state.stand.is_empty() && !incident.description.is_empty() {
-        lines.push(shorten(&incident.description));
+    let stale = check_live_summary(state);
+    let updates = [
+        ("Status", state.stand.last().map(AsRef::as_ref), Purpose::Report, stale.status),
+        ("Impact", state.impact.last().map(AsRef::as_ref), Purpose::Report, stale.impact),
+        ("Next step", state.next_step(), Purpose::Plan, stale.next_step),
+    ];
+    let mut lines = vec![format!(
+        "{} · SEV {} · {}",
+        incident.title,
+        incident.severity,
+        status_label(incident)
+    )];
+    for (label, update, purpose, warning) in updates {
+        let Some(update) = update.filter(|update| !update.text.is_empty()) else { continue };
+        let text = describe_update(state, update, purpose, warning);
+        lines.push(format!("{label} ({} UTC): {text}", update.stamp.at.short()));
     }
-    lines.extend(state.describe_background());
-    lines.extend(list_updates(state, &impact));
     lines.extend(state.update_due.map(|due| format!("Next update: {} UTC", due.short())));
-    lines.extend(format_list("Hypotheses", list_hypotheses(state, &impact), MAX_ITEMS));
-    lines.extend(format_list("Pending actions", list_actions(state, &impact), usize::MAX));
-    lines.extend(format_list("Current findings", list_findings(state, &impact, &url), MAX_ITEMS));
-    lines.extend(format_list("Last retractions", list_retractions(state, &url), MAX_ITEMS));
+    lines.push(format!("{base}/i/{slug}"));
     mask(&lines.join("\n")).into_owned()
 }
 
-fn shorten(text: &str) -> String {
-    one_line(text, MAX_LINE_CHARS)
-}
-
-fn flatten(text: &str) -> String {
-    one_line(text, usize::MAX)
-}
-
-/// The heading says so if there are more than `limit` items.
-fn format_list(heading: &str, items: impl Iterator<Item = String>, limit: usize) -> Option<String> {
-    let mut items: Vec<String> = items.collect();
-    let total = items.len();
-    if total == 0 {
-        return None;
-    }
-    items.truncate(limit);
-    let share = if total > limit { format!(" ({limit} of {total})") } else { String::new() };
-    Some(format!("\n{heading}{share}:\n- {}", items.join("\n- ")))
-}
-
-/// An overtaken text is replaced by what overtook it, because a reader may see only a part of the
-/// message, and nobody can correct it there.
-fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
-    let updates = [
-        (IMPACT, state.impact.last().map(AsRef::as_ref), Purpose::Report),
-        ("Status", state.stand.last().map(AsRef::as_ref), Purpose::Report),
-        ("Next step", state.next_step(), Purpose::Plan),
-    ];
-    let mut lines = Vec::new();
-    for (label, update, purpose) in updates {
-        let Some(update) = update else { continue };
-        let invalidations = list_invalidations(state, update, purpose);
-        let text = if invalidations.is_empty() {
-            let retracted = describe_retractions(state, impact, update);
-            let later = describe_later_events(state, update, purpose).filter(|_| label != IMPACT);
-            let warning =
-                later.map(|why| format!("Out of date. {why} It said: ")).unwrap_or_default();
-            warning + &flatten(&update.text) + retracted.map_or("", |_| RETRACTION_WARNING)
-        } else {
-            format!("Out of date.{}", describe_invalidations(&invalidations))
-        };
-        lines.push(format!("{label} ({} UTC): {text}", update.stamp.at.short()));
-    }
-    lines
-}
-
-/// Each sentence starts with a space.
-fn describe_invalidations(invalidations: &[Invalidation<'_>]) -> String {
-    invalidations.iter().map(|invalidation| format!(" {}", invalidation.describe())).collect()
-}
-
-fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
-    use HypothesisStatus::{Leading, RootCause, RuledOut};
-    let decided = hypothesis_summaries(state)
-        .into_iter()
-        .filter(|summary| matches!(summary.status, RootCause | Leading | RuledOut));
-    decided.filter_map(move |summary| {
-        let hypothesis = state.hypotheses.get(&summary.id)?;
-        let cause = Statement::of(state, hypothesis).cause;
-        let mut line = format!("{} ({}): {}", summary.status.label(), summary.id, flatten(&cause));
-        line.push_str(impact.for_item(summary.id.into()).map_or("", |_| RETRACTION_WARNING));
-        line.extend(describe_objections(state, hypothesis).map(|text| format!(" ({text})")));
-        line.extend(mark_dispute(state, summary.id.into()).map(|mark| format!(" ({mark})")));
-        Some(line)
-    })
-}
-
-fn list_actions(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
-    pending_actions(state).map(move |action| {
-        let status = if action.decided.is_some() { "To do" } else { "Awaiting approval" };
-        let warning = impact.for_item(action.id.into()).map_or("", |_| RETRACTION_WARNING);
-        let invalidations = describe_invalidations(&list_action_invalidations(state, action));
-        format!("{status} ({}): {}{warning}{invalidations}", action.id, flatten(&action.text))
-    })
-}
-
-fn list_findings(
+/// A refuted text is replaced by what overtook it, because a reader may see only a part of the
+/// message, and nobody can correct it there. For the same reason, any other warning comes first.
+fn describe_update(
     state: &State,
-    impact: &RetractionImpact,
-    url: &str,
-) -> impl Iterator<Item = String> {
-    let active = state.findings.iter().rev().filter(move |(id, _)| !state.is_retracted(**id));
-    active.map(move |(&id, finding)| {
-        let warning = impact.for_item(id.into()).map_or("", |_| RETRACTION_WARNING);
-        let dispute = mark_dispute(state, id.into()).map_or("", |_| " (disputed)");
-        format!("{id}: {}{warning}{dispute} {url}/{id}", shorten(&finding.text))
+    update: &AuthoredText,
+    purpose: Purpose,
+    warning: Option<String>,
+) -> String {
+    let invalidations = list_invalidations(state, update, purpose);
+    if !invalidations.is_empty() {
+        let reasons: Vec<String> = invalidations.iter().map(Invalidation::describe).collect();
+        return format!("Out of date. {}", spell_out(state, &reasons.join(" ")));
+    }
+    let text = spell_out(state, &update.text);
+    if describe_retractions(state, &RetractionImpact::of(state), update).is_some() {
+        return format!("Depends on a retracted claim. It said: {text}");
+    }
+    match warning {
+        Some(why) => format!("Out of date. {} It said: {text}", spell_out(state, &why)),
+        None => text,
+    }
+}
+
+/// Markdown as one line of plain text. An item that a sentence names is given by its title, or by
+/// its kind if the text has that title already.
+fn spell_out(state: &State, source: &str) -> String {
+    let name_kind = |id: AnyId| format!("this {}", id.name_kind().to_lowercase());
+    let plain = one_line(skip_cited_lines(source), usize::MAX);
+    replace_ids(&plain, &list_cited(state, source), |id| {
+        let title = quote_title(state, id);
+        if plain.contains(title.trim_matches(['“', '”', '…'])) {
+            return name_kind(id);
+        }
+        replace_ids(&title, &list_cited(state, &title), name_kind)
     })
 }
 
-fn list_retractions(state: &State, url: &str) -> impl Iterator<Item = String> {
-    state.retractions.iter().rev().map(move |(id, retraction)| {
-        let claim = shorten(&claim_text(state, retraction.claim).unwrap_or_default().0);
-        let (at, reason) = (retraction.stamp.at.short(), shorten(&retraction.why));
-        format!("{} retracted {at} UTC: \"{claim}\" {reason} {url}/{id}", retraction.claim)
-    })
+/// Leaves out what only looks like an ID, such as `P-99`.
+fn list_cited(state: &State, source: &str) -> Vec<AnyId> {
+    citations(source).into_iter().map(|(id, _)| id).filter(|id| state.has(*id)).collect()
+}
+
+/// Drops the parentheses that hold only `cited` IDs, and gives each other one its `name`.
+fn replace_ids(plain: &str, cited: &[AnyId], name: impl Fn(AnyId) -> String) -> String {
+    // A citation may end in a line or a range of lines, as `E-3:12-15` does.
+    let find_id = |word: &str| {
+        let id: AnyId = word.split(':').next()?.parse().ok()?;
+        (cited.contains(&id) && !word.contains(' ')).then_some(id)
+    };
+    let mut parts = plain.split(" (");
+    let mut text = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.split_once(')') {
+            Some((aside, rest)) if aside.split(", ").all(|word| find_id(word).is_some()) => {
+                text.push_str(rest);
+            }
+            _ => text.extend([" (", part]),
+        }
+    }
+    let mut out = String::new();
+    let ends_word = |letter: char| !letter.is_alphanumeric() && !"-:".contains(letter);
+    for piece in text.split_inclusive(ends_word) {
+        let word = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+        let starts_sentence = out.is_empty() || out.ends_with(". ");
+        out.push_str(&match find_id(word).map(&name) {
+            Some(name) if starts_sentence => piece.replacen(word, &capitalize(&name), 1),
+            Some(name) => piece.replacen(word, &name, 1),
+            None => piece.to_owned(),
+        });
+    }
+    out
 }

@@ -37,13 +37,7 @@ impl<'a> ViewContext<'a> {
         let known = self.names.0.get(id);
         Person {
             id: id.clone(),
-            name: match known {
-                Some(name) if name.by_link && name.agent => format!("{} (agent)", name.name),
-                Some(name) if name.by_link => format!("{} (guest)", name.name),
-                Some(name) => name.name.clone(),
-                None if id.0 == SYSTEM_ACTOR => "Inquest".to_owned(),
-                None => id.0.clone(),
-            },
+            name: find_name(self.names, id).unwrap_or_else(|| if id.0 == SYSTEM_ACTOR { "Inquest".to_owned() } else { id.0.clone() }),
             by_link: known.is_some_and(|name| name.by_link),
             agent: known.is_some_and(|name| name.agent),
             is_me: id == self.viewer,
@@ -196,6 +190,16 @@ impl ReferencedIds {
         self.text(&row.why);
         self.text(&row.believed);
     }
+}
+
+/// A name that came by a link is marked, because nobody has checked it.
+pub fn find_name(names: &Names, id: &ActorId) -> Option<String> {
+    let known = names.0.get(id)?;
+    Some(match (known.by_link, known.agent) {
+        (true, true) => format!("{} (agent)", known.name),
+        (true, false) => format!("{} (guest)", known.name),
+        (false, _) => known.name.clone(),
+    })
 }
 
 /// The text and stream of a retractable item.

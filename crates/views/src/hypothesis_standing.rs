@@ -2,7 +2,9 @@
 //! hypotheses, and which tests still need an answer.
 
 use crate::item_title::name_items;
+use crate::simulation::simulate;
 use ledger::id::HypothesisId;
+use ledger::model::event::{Event, HypothesisEvent};
 use ledger::model::state::{Hypothesis, Question, State};
 use ledger::rules::{
     CausalRole, HypothesisState, causal_role, count_tests, describe_objections, is_candidate,
@@ -167,6 +169,27 @@ pub fn remark_on_standing(state: &State, id: HypothesisId) -> String {
     });
     let role = causal_role(state, id).map(|role| role.label().to_owned());
     role.into_iter().chain(objections).chain([tests]).collect::<Vec<_>>().join(" · ")
+}
+
+/// The open hypothesis that would be ruled out if `absorbed` were merged into `survivor`. It can be
+/// either, because the survivor gets the failed tests of the other, which then shares its state.
+pub fn find_merge_loser(
+    state: &State,
+    absorbed: &Hypothesis,
+    survivor: &Hypothesis,
+) -> Option<HypothesisId> {
+    // Tests count only for a proposed hypothesis, so the merge proposes a survivor that is a hunch.
+    let proposal = (absorbed.proposed.is_some() && survivor.proposed.is_none()).then(|| {
+        let (text, cites) = (survivor.text.clone(), survivor.cites.clone());
+        HypothesisEvent::Proposed { hypothesis: survivor.id, text, cites }
+    });
+    let merge = HypothesisEvent::Merged { hypothesis: absorbed.id, survivor: Some(survivor.id) };
+    let events = proposal.into_iter().chain([merge]).map(Event::Hypothesis);
+    let after = simulate(state, &survivor.noted.by, events);
+    [survivor.id, absorbed.id].into_iter().find(|id| {
+        Standing::of(state, *id) == Standing::Open
+            && Standing::of(&after, *id) == Standing::RuledOut
+    })
 }
 
 /// Whether the question waits for somebody. A test stops waiting while its hypothesis is ruled out.

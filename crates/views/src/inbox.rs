@@ -14,6 +14,7 @@ pub use vacancy::{Applicant, Vacancy};
 
 use crate::chip::newest_head;
 use crate::context::{ViewContext, claim_text};
+use crate::item_title::name_items;
 use evidence::time::Micros;
 use ledger::access::absence::was_taken_over_from;
 use ledger::id::{ActorId, AnyId, QuestionId, StreamKey};
@@ -108,6 +109,18 @@ impl Kind {
             || matches!(self, Self::ReportReview | Self::ReportSuggestions | Self::StreamRequest)
     }
 
+    /// Whether readers act on the message, so that a page shows every caution on its item beside it.
+    pub fn is_actionable(self) -> bool {
+        matches!(
+            self,
+            Self::AssignedAction
+                | Self::Decision
+                | Self::ActionApproved
+                | Self::ActionUnassigned
+                | Self::CauseMarked
+        )
+    }
+
     /// Whether the investigation waits for this task.
     pub fn is_urgent(self) -> bool {
         self <= Self::Question || self == Self::StreamRequest
@@ -116,7 +129,8 @@ impl Kind {
 
 /// The viewer's tasks, most urgent first.
 pub fn list_tasks(state: &State, names: &Names, me: &ActorId) -> Vec<Message> {
-    tasks::list(&Inbox::new(state, names, me))
+    let inbox = Inbox::new(state, names, me);
+    inbox.flag_retracted_bases(tasks::list(&inbox))
 }
 
 /// The viewer's tasks, and then all news, newest first.
@@ -142,7 +156,7 @@ pub fn list_messages(state: &State, names: &Names, me: &ActorId) -> Vec<Message>
     news.retain(|message| !messages.iter().any(|task| repeats(state, message, task)));
     news.sort_by_key(|message| (Reverse(message.seq), message.kind));
     messages.extend(news);
-    messages
+    inbox.flag_retracted_bases(messages)
 }
 
 /// Like [`list_messages`], but keeps only tasks and the news that is new to the viewer.
@@ -266,6 +280,17 @@ impl<'a> Inbox<'a> {
             }),
             _ => false,
         }
+    }
+
+    /// Adds a line to each message whose item depends on a retracted claim, unless it says so anyway.
+    fn flag_retracted_bases(&self, mut messages: Vec<Message>) -> Vec<Message> {
+        for message in &mut messages {
+            let says_so = message.kind.is_actionable() || message.kind == Kind::RetractedBasis;
+            let item = message.item.filter(|_| !says_so);
+            let warning = item.and_then(|id| self.context.impact.for_item(id));
+            message.details.extend(warning.map(|found| name_items(self.state, &found.describe())));
+        }
+        messages
     }
 
     /// The whole text of an item, or the start of a note.

@@ -6,8 +6,6 @@
 
 pub mod action;
 pub mod action_summary;
-pub mod activity;
-pub mod arrival;
 pub mod cautions;
 pub mod changes;
 pub mod chat;
@@ -46,6 +44,7 @@ pub mod question_status;
 pub mod record;
 pub mod resolution;
 pub mod reversal;
+pub mod simulation;
 pub mod steps;
 pub mod stream;
 pub mod time_axis;
@@ -53,6 +52,7 @@ pub mod timeline;
 pub mod timeline_drawing;
 pub mod timeline_entry;
 pub mod timeline_list;
+pub mod welcome;
 pub mod wording;
 pub mod work;
 pub mod workspace;

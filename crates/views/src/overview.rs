@@ -1,7 +1,6 @@
 //! The dashboard of an incident.
 
 use crate::action_summary::{ActionSummary, action_summaries};
-use crate::activity::{Activity, recent_activity};
 use crate::chip::Chips;
 use crate::context::{ReferencedIds, ViewContext};
 use crate::contradiction::{self, ContradictionRow, contradictions};
@@ -38,7 +37,6 @@ pub struct Overview {
     pub contradictions: Vec<ContradictionRow>,
     pub note: Feed,
     pub actions: Vec<ActionSummary>,
-    pub activity: Vec<Activity>,
     /// Previews for the questions and contradictions.
     pub chips: Chips,
 }
@@ -155,7 +153,6 @@ pub fn build_overview(
         contradictions,
         note: build_feed(&context, note_limit),
         actions: action_summaries(state, names),
-        activity: recent_activity(&context),
         chips: context.chips(&referenced),
     }
 }

@@ -4,12 +4,14 @@
 //! test of the hypothesis "Slow disk", the status is `Rules out “Slow disk”`. After Carla disputes that,
 //! it is `Disputed by Carla`, with her reason and Max's answer, until the test is answered again.
 
+use crate::chip::{ItemStatus, item_status};
 use crate::hypothesis_standing::needs_answer;
 use crate::item_title::quote_title;
 use ledger::id::{HypothesisId, QuestionId};
 use ledger::model::actor::Names;
 use ledger::model::event::Observed;
 use ledger::model::state::{Answer, Hypothesis, Question, RefuterTest, Stamp, State};
+use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::{CausalRole, HypothesisState, TestResult, causal_role, state_of, test_result};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
@@ -131,7 +133,12 @@ fn describe_earlier_answer(state: &State, question: &Question, result: &RefuterT
 /// The whole answer as plain text. One without words names its evidence.
 pub(super) fn describe_answer(state: &State, answer: &Answer) -> String {
     if let Some(finding) = answer.finding.and_then(|id| state.findings.get(&id)) {
-        return one_line(&finding.text, usize::MAX);
+        let flag = match item_status(state, &RetractionImpact::of(state), finding.id.into()) {
+            ItemStatus::Fallen => " (retracted)",
+            ItemStatus::CitesFallen => " (depends on a retracted claim)",
+            _ => "",
+        };
+        return one_line(&finding.text, usize::MAX) + flag;
     }
     if answer.text.is_empty() {
         let evidence: Vec<String> = answer.evidence.iter().map(ToString::to_string).collect();

@@ -4,22 +4,20 @@ use super::dialogs::annotate;
 use crate::api::hypotheses::AnnotateItem;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{SelectField, hidden};
+use crate::ui::field::hidden;
+use crate::ui::icon::Icon;
 use crate::ui::menu::MenuItem;
-use crate::ui::status::{Tone, notice};
+use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
-use evidence::display::shorten;
 use ledger::id::HypothesisId;
 use ledger::model::state::{Hypothesis, State};
 use leptos::prelude::*;
-use views::hypothesis_standing::describe_standing;
+use views::hypothesis_standing::{describe_standing, find_merge_loser};
 use views::item_title::{item_title, quote_title};
 
 const MERGE_DIALOG: &str = "merge-hypothesis";
 const UNDO_DIALOG: &str = "undo-merge";
 const ATTRIBUTE: &str = "absorbed_by";
-/// A list of options is as wide as its longest text.
-const MAX_OPTION_CHARS: usize = 70;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     if ![MERGE_DIALOG, UNDO_DIALOG].contains(&request.name) {
@@ -60,18 +58,17 @@ fn merge(state: &State, hypothesis: &Hypothesis) -> Dialog {
             && !state.is_retracted(other.id)
             && (stays || state.superseded_by(other.id).is_none())
     };
-    let to_option = |other: &Hypothesis| {
-        let title = shorten(&item_title(state, other.id).unwrap_or_default(), MAX_OPTION_CHARS);
-        let standing = describe_standing(state, other.id);
-        (other.id.to_string(), format!("{title} ({standing}, {})", other.id))
-    };
-    let options: Vec<_> = state.list_hypotheses().filter(is_offered).map(to_option).collect();
     let (title, own_field, chosen_field, label) = if stays {
         (format!("Merge into {id}"), "value", "item", "Hypothesis that says the same")
     } else {
         (format!("Merge {id}"), "item", "value", "Merge into")
     };
-    if options.is_empty() {
+    let to_choice = |other: &Hypothesis| {
+        let (absorbed, survivor) = if stays { (other, hypothesis) } else { (hypothesis, other) };
+        render_choice(state, chosen_field, other.id, find_merge_loser(state, absorbed, survivor))
+    };
+    let choices: Vec<_> = state.list_hypotheses().filter(is_offered).map(to_choice).collect();
+    if choices.is_empty() {
         let text = notice(Tone::Info, "There is no other hypothesis to merge it with.");
         return Dialog::new(title, view! { <div class="card-body">{text}</div> });
     }
@@ -90,11 +87,31 @@ fn merge(state: &State, hypothesis: &Hypothesis) -> Dialog {
         <DialogForm action name=format!("merge-{id}") submit="Merge">
             {hidden(own_field, id)} {hidden("attribute", ATTRIBUTE)}
             <p class="prose">{subject}</p>
-            <SelectField name=chosen_field label options/>
+            <fieldset class="field"><legend><b>{label}</b></legend> {choices}</fieldset>
             <p class="meta">{effect} " You can undo this."</p>
         </DialogForm>
     };
     Dialog::new(title, form)
+}
+
+/// `loser` is the hypothesis that this choice would rule out.
+fn render_choice(
+    state: &State,
+    field: &'static str,
+    id: HypothesisId,
+    loser: Option<HypothesisId>,
+) -> AnyView {
+    let standing = format!(" ({}, {id}) ", describe_standing(state, id));
+    let warning = loser.map(|loser| {
+        status(Tone::Warning, Icon::Warn, &format!("Merging rules out {loser}, which is open"))
+    });
+    view! {
+        <label class="choice">
+            <input type="radio" name=field value=id.to_string() required/>
+            <span>{item_title(state, id)} <span class="meta">{standing}</span> {warning}</span>
+        </label>
+    }
+    .into_any()
 }
 
 fn undo(state: &State, id: HypothesisId, survivor: HypothesisId) -> Dialog {

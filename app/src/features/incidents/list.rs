@@ -146,7 +146,7 @@ fn render_overdue(number: usize) -> Option<AnyView> {
 }
 
 fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView {
-    let IncidentSummary { row, coordinator, ended, chips, private } = incident;
+    let IncidentSummary { row, coordinator, ended, chips, private, status_warning } = incident;
     let (class, state) = match row.closed {
         Some(_) => ("badge neutral", "closed"),
         None => (state_class(row.state), state_word(row.state)),
@@ -154,8 +154,7 @@ fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView 
     let severity = if ended.is_none() { severity_class(row.severity) } else { "badge neutral" };
     let facts = describe_progress(&row, ended, remarks.duration);
     let href = format!("/i/{}", row.slug);
-    let summary =
-        row.stand.map(|text| status_summary(row.slug, text, chips, remarks.status_warning));
+    let summary = row.stand.map(|text| status_summary(row.slug, text, chips, status_warning));
     let status_age = remarks.status_at.map(|at| view! { "Status written " {time_ago(at)} " · " });
     let coordinator = coordinator.map(|name| {
         view! {

@@ -100,9 +100,12 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
     let text = chip.map_or(&hit.excerpt, |chip| &chip.text);
     let count_words =
         |text: &str| words.iter().filter(|word| text.to_lowercase().contains(*word)).count();
-    let excerpt =
-        (chip.is_some() && count_words(text) < words.len() && count_words(&hit.excerpt) > 0)
-            .then(|| view! { <p class="meta">"Found in: " {highlight(&hit.excerpt, words)}</p> });
+    let warning = || hit.warning.as_ref().map(|text| badge(Tone::Warning, Icon::Warn, text));
+    let adds_words =
+        chip.is_some() && count_words(text) < words.len() && count_words(&hit.excerpt) > 0;
+    let excerpt = adds_words.then(|| {
+        view! { <p class="meta">"Found in: " {highlight(&hit.excerpt, words)} " " {warning()}</p> }
+    });
     let status = chip.map(|chip| chip.standing);
     let text = match status {
         Some(ItemStatus::Fallen) => view! { <s>{highlight(text, words)}</s> }.into_any(),
@@ -116,7 +119,7 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
             <a href=href>{text} {mark}</a>
             {excerpt}
             <div class="cluster">
-                {status.and_then(status_badge)} {outcome}
+                {status.map_or_else(warning, status_badge)} {outcome}
                 <span class="meta">{describe_origin(hit)}</span>
             </div>
         </div>

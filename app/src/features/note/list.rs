@@ -238,18 +238,11 @@ pub(crate) fn render_note_menu(page: PageContext, feed: Memo<Feed>) -> AnyView {
     let render = move || {
         let query = query.get();
         let link = |text, name, value| MenuItem::link(text, url_with(query.clone(), name, value));
-        let mut items = vec![
-            if is_expanded(&query) {
-                link("Back to the overview", "note", "rail")
-            } else {
-                link("Open at full width", "note", "full")
-            },
-            if query.get_str("tab") == Some("activity") {
-                link("Hide the activity", "tab", "note")
-            } else {
-                link("Show all activity", "tab", "activity")
-            },
-        ];
+        let mut items = vec![if is_expanded(&query) {
+            link("Back to the overview", "note", "rail")
+        } else {
+            link("Open at full width", "note", "full")
+        }];
         if is_in_pass.get().is_some() {
             items.push(if shows_passes(&query) {
                 link("Hide pass summaries", "passes", "hidden")

@@ -6,16 +6,11 @@ use crate::features::actions::summary::{ActionButtons, ActionSummaries};
 use crate::features::note::list::{RunningNote, render_note_menu};
 use crate::layout::frame::Tab;
 use crate::layout::inbox::{Inbox, render_strip};
-use crate::ui::chip::id_chip;
-use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
-use crate::ui::reactive::{For, Show};
+use crate::ui::reactive::Show;
 use crate::ui::tabs::{TabPanel, Tabs};
-use crate::ui::time::short_time;
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
 use views::action_summary::ActionSummary;
-use views::activity::Activity;
 use views::overview::Overview;
 use views::work::Work;
 
@@ -25,7 +20,6 @@ pub(super) fn render_note_card(
     actions: Memo<Vec<ActionSummary>>,
     work: Memo<Vec<Work>>,
 ) -> AnyView {
-    let query = use_query_map();
     let feed = Memo::new(move |_| overview.read().note.clone());
     let action_list = move || {
         view! {
@@ -36,25 +30,15 @@ pub(super) fn render_note_card(
         }
         .into_any()
     };
-    let activity = move || overview.read().activity.iter().map(render_activity).collect_view();
     let open_count = Signal::derive(move || count_questions(&work.read()));
-    // The note's menu leads to the activity, which has a tab only from then on.
-    let has_activity = Memo::new(move |_| query.read().get_str("tab") == Some("activity"));
-    let render_tabs = move |has_activity: bool| {
-        let mut panels = vec![
-            TabPanel::new("note", "Running note", move || {
-                view! { <RunningNote page feed/> }.into_any()
-            }),
-            TabPanel::new("questions", "Open questions", move || render_work(page, overview, work))
-                .count(open_count),
-            TabPanel::new("actions", "Actions", action_list),
-        ];
-        if has_activity {
-            let list = move || view! { <ul>{activity}</ul> }.into_any();
-            panels.push(TabPanel::new("activity", "Activity", list));
-        }
-        view! { <Tabs label="Note and actions" param="tab" panels/> }.into_any()
-    };
+    let panels = vec![
+        TabPanel::new("note", "Running note", move || {
+            view! { <RunningNote page feed/> }.into_any()
+        }),
+        TabPanel::new("questions", "Open questions", move || render_work(page, overview, work))
+            .count(open_count),
+        TabPanel::new("actions", "Actions", action_list),
+    ];
     // Rendering the decisions again would show their raw Markdown until the parser has loaded.
     let can_decide = Memo::new(move |_| page.can_decide());
     view! {
@@ -65,20 +49,8 @@ pub(super) fn render_note_card(
                 {use_context::<Inbox>().map(|inbox| render_strip(inbox, Tab::WarRoom))}
             </div>
             <div class="note-menu">{render_note_menu(page, feed)}</div>
-            <For each=move || [has_activity.get()] key=bool::clone children=render_tabs/>
+            <Tabs label="Note and actions" param="tab" panels/>
         </section>
-    }
-    .into_any()
-}
-
-fn render_activity(activity: &Activity) -> AnyView {
-    view! {
-        <li class="row multiline">
-            <div class="grow">
-                <p>{activity.text.clone()} " " {activity.item.map(id_chip)}</p>
-                <p class="meta">{short_time(activity.at)}</p>
-            </div>
-        </li>
     }
     .into_any()
 }

@@ -1,6 +1,5 @@
 //! Downloads, prints and copies the post-mortem.
 
-use super::preview::PREVIEW_ID;
 use crate::glue;
 use crate::live::Live;
 use crate::markup::report_screen::audience_name;
@@ -12,6 +11,9 @@ use ledger::model::event::Profile;
 use ledger::model::publication::Appendix;
 use leptos::prelude::*;
 use report::pages::PostMortemPage;
+
+/// The element whose content **Copy** takes.
+pub(super) const PREVIEW_ID: &str = "post-mortem-text";
 
 pub(super) fn audience_label(profile: Profile) -> String {
     crate::format::capitalize(audience_name(profile))

@@ -5,10 +5,10 @@ use super::customer::{render_accept_button, render_status_notice};
 use super::editor::Editor;
 use super::editor::rail::render_rail;
 use super::editor::sheet::render_draft;
-use super::export::{audience_label, export_menu};
+use super::export::{PREVIEW_ID, audience_label, export_menu};
 use super::follow_ups::FollowUps;
 use super::open_points::OpenPoints;
-use super::preview::PREVIEW_ID;
+use super::revision::{Revision, follow_revision};
 use super::unfinished::offer_status_change;
 use super::versions::{render_badge, render_version_warning, render_versions};
 use crate::api::report_editor::read_report_screen;
@@ -22,7 +22,7 @@ use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, notice};
-use ledger::id::{EvidenceId, Slug};
+use ledger::id::EvidenceId;
 use ledger::model::event::Profile;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -216,14 +216,6 @@ fn set_page_style(style: Memo<String>) {
     });
 }
 
-/// A value that changes whenever the preview may have changed.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Revision {
-    seq: u64,
-    /// Counted only at an earlier time, where a redaction leaves `seq` as it is.
-    redactions: usize,
-}
-
 struct FollowedScreen {
     screen: Memo<ReportScreen>,
     /// Takes the last event of a save, which may be known before it arrives as a live update.
@@ -235,39 +227,20 @@ struct FollowedScreen {
 fn follow_screen(context: PageContext, mode: Mode, initial: ReportScreen) -> FollowedScreen {
     let live = use_context::<Live>().unwrap_or_default();
     let is_past = Memo::new(move |_| live.past.is_on());
-    let revision =
-        RwSignal::new(Revision { seq: initial.preview.page.document.seq, redactions: 0 });
+    let revision = RwSignal::new(Revision::new(initial.preview.page.document.seq));
     let screen = reloading(initial, move || {
         revision.track();
         let at = if is_past.get() { live.past.at.get_untracked() } else { None };
         let response = read_report_screen(context.slug(), mode.profile, mode.is_preview, at);
         async move { Ok(response.await?.view) }
     });
-    // Unlike a memo, this also notices an event that arrived while the page was loading.
-    effect(move |_| {
-        let shown = find_revision(live, &context.slug());
-        if let Some(shown) = shown.filter(|shown| *shown != revision.get_untracked()) {
-            revision.set(shown);
-        }
-    });
+    follow_revision(live, context.slug(), revision);
     let catch_up = Callback::new(move |seq| {
         if revision.get_untracked().seq < seq {
             revision.write().seq = seq;
         }
     });
     FollowedScreen { screen, catch_up }
-}
-
-/// `None` until the state at the displayed time has loaded.
-fn find_revision(live: Live, slug: &Slug) -> Option<Revision> {
-    let seq = live.with_displayed(|incident| {
-        Some(incident.filter(|incident| incident.slug == *slug)?.state.seq)
-    })?;
-    let redactions = match live.room.read().as_ref() {
-        Some(current) if live.past.is_on() => current.state.redactions.len(),
-        _ => 0,
-    };
-    Some(Revision { seq, redactions })
 }
 
 fn audience_switch(context: PageContext, mode: Mode) -> AnyView {

@@ -13,15 +13,16 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::InlineProse;
 use crate::ui::refocus::refocus_after_render;
-use crate::ui::status::empty_state;
+use crate::ui::status::{Tone, empty_state, status};
 use crate::ui::submission::Submission;
 use crate::ui::time::format_local;
 use evidence::time::Zone;
 use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::model::event::{EntryType, Milestone, Precision};
+use ledger::text::citations;
 use leptos::prelude::*;
 use server_fn::ServerFn;
-use views::chip::Chips;
+use views::chip::{Chips, ItemStatus};
 use views::timeline_drawing::{Axis, Category, Revision};
 use views::timeline_list::EntryRow;
 
@@ -81,6 +82,13 @@ fn render_entry(entry: &EntryRow, axis: Axis, chips: Signal<Chips>, can_write: b
         Some(AnyId::MomentId(id)) if can_write && is_current => Some(id),
         _ => None,
     };
+    let inline = citations(&entry.text.0);
+    let evidence = entry.evidence.iter().filter(|id| inline.iter().all(|(cited, _)| cited != *id));
+    let id = entry.id.filter(|_| is_current);
+    let flag = move || {
+        (chips.read().get(&id?)?.standing == ItemStatus::CitesFallen)
+            .then(|| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"))
+    };
     let text = entry.text.clone();
     let text = view! { <InlineProse text chips/> }.into_any();
     view! {
@@ -92,7 +100,7 @@ fn render_entry(entry: &EntryRow, axis: Axis, chips: Signal<Chips>, can_write: b
             <p class="grow">
                 {(!entry.author.is_empty()).then(|| format!("{}: ", entry.author))}
                 {if is_current { text } else { view! { <s>{text}</s> }.into_any() }} " "
-                {chip_list(entry.evidence.iter().copied(), chips)}
+                {chip_list(evidence.copied(), chips)} {flag}
                 {render_milestones(&entry.milestones)}
                 {describe_origin(entry, axis).map(|text| view! { <span class="meta">{text}</span> })}
             </p>

@@ -18,15 +18,7 @@ use server_fn::ServerFn;
 use views::inbox::{Kind, Message, Vacancy};
 
 pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
-    let is_actionable = matches!(
-        message.kind,
-        Kind::AssignedAction
-            | Kind::Decision
-            | Kind::ActionApproved
-            | Kind::ActionUnassigned
-            | Kind::CauseMarked
-    );
-    let warning = message.item.filter(|_| is_actionable).map(render_retraction_flag);
+    let warning = message.item.filter(|_| message.kind.is_actionable()).map(render_retraction_flag);
     // "Done" takes the place of "Approved" in the strip, so it must look different.
     let heading = if message.kind == Kind::ActionDone {
         badge(Tone::Success, Icon::Ok, &message.heading)

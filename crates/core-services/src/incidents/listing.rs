@@ -19,6 +19,7 @@ use ledger::rules::scope::RuleChoice;
 use ledger::rules::stale::check_live_summary;
 use ledger::rules::state_since;
 use ledger::text::citations;
+use report::{WithdrawnPeriod, list_withdrawn_periods};
 use serde::{Deserialize, Serialize};
 use service_types::error::ApiError;
 use service_types::records::{IncidentRemarks, IncidentSummary};
@@ -74,6 +75,8 @@ pub struct Summary {
     pub is_drill: bool,
     #[serde(default)]
     duration: Option<StatedDuration>,
+    #[serde(default)]
+    pub(crate) withdrawn_causes: Vec<WithdrawnPeriod>,
 }
 
 impl Summary {
@@ -101,6 +104,7 @@ impl Summary {
             rule_choice: state.find_rule_choice().filter(|_| !state.is_drill()).map(Box::new),
             is_drill: state.is_drill(),
             duration: find_duration(state),
+            withdrawn_causes: list_withdrawn_periods(state),
             due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
         })
     }
@@ -114,12 +118,11 @@ impl Summary {
     }
 
     pub(crate) fn to_remarks(&self, now: Micros) -> IncidentRemarks {
-        let mut remarks =
-            IncidentRemarks { status_at: self.status_at, ..IncidentRemarks::default() };
-        remarks.status_warning.clone_from(&self.status_warning);
-        remarks.duration.clone_from(&self.duration);
-        remarks.overdue_follow_ups = self.count_overdue(now);
-        remarks
+        IncidentRemarks {
+            status_at: self.status_at,
+            overdue_follow_ups: self.count_overdue(now),
+            duration: self.duration.clone(),
+        }
     }
 
     pub(crate) fn to_record(&self, names: &Names) -> IncidentSummary {
@@ -132,6 +135,7 @@ impl Summary {
                 .and_then(|id| Some(names.0.get(id)?.name.clone())),
             ended: self.ended(),
             chips: self.chips.clone(),
+            status_warning: self.status_warning.clone(),
         }
     }
 

@@ -3,13 +3,14 @@
 use super::IncidentReader;
 use crate::incidents::listing::Summary;
 use ledger::id::{AnyId, LedgerId};
-use ledger::text::one_line;
+use ledger::text::{citations, one_line};
 use service_types::error::ApiError;
 use service_types::records::{Hit, Hits};
 use services::caller::Session;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use store::{SearchHit, SearchScope};
+use views::chip::{Chip, ItemStatus};
 
 pub(crate) const MAX_HITS: usize = 60;
 
@@ -22,12 +23,50 @@ pub(crate) struct Match {
     incident: Arc<Summary>,
     item: Option<AnyId>,
     /// `None` to show the item's own text.
-    line: Option<String>,
+    text: Option<MatchedText>,
 }
 
+/// The text of the event that has the words.
+struct MatchedText {
+    seq: u64,
+    whole: String,
+    /// The line to show.
+    line: String,
+    cited: Vec<AnyId>,
+}
+
+type Previews = HashMap<(LedgerId, AnyId), Chip>;
+
 impl Match {
-    fn preview_key(&self) -> Option<(LedgerId, AnyId)> {
-        Some((self.incident.ledger.clone(), self.item?))
+    fn list_preview_keys(&self) -> impl Iterator<Item = (LedgerId, AnyId)> {
+        let cited = self.text.iter().flat_map(|text| text.cited.iter().copied());
+        self.item.into_iter().chain(cited).map(|id| (self.incident.ledger.clone(), id))
+    }
+
+    fn find_preview<'a>(&self, previews: &'a Previews, id: AnyId) -> Option<&'a Chip> {
+        previews.get(&(self.incident.ledger.clone(), id))
+    }
+
+    /// A status or a section of the post-mortem is no item, and a comment, an answer or an earlier
+    /// version does not share the status of its item. Such a text is judged by its citations.
+    fn find_warning(&self, previews: &Previews) -> Option<String> {
+        let text = self.text.as_ref()?;
+        let mut cited = text.cited.iter().filter_map(|id| self.find_preview(previews, *id));
+        let cites_retracted =
+            cited.any(|chip| matches!(chip.standing, ItemStatus::Fallen | ItemStatus::CitesFallen));
+        match self.item {
+            None if cites_retracted => Some("Depends on a retracted claim".to_owned()),
+            // An author can give the root cause in their own words, without a citation.
+            None => {
+                let mut periods = self.incident.withdrawn_causes.iter();
+                Some(periods.find(|period| period.events.contains(&text.seq))?.warning.clone())
+            }
+            Some(id) => {
+                let own = self.find_preview(previews, id)?.text.trim_end_matches('…');
+                let is_own = one_line(&text.whole, usize::MAX).starts_with(own);
+                (cites_retracted && !is_own).then(|| "Cites a retracted claim".to_owned())
+            }
+        }
     }
 }
 
@@ -38,7 +77,7 @@ impl IncidentReader {
         let matches: Vec<Match> = incidents
             .into_iter()
             .filter(|incident| incident.may_contain(id))
-            .map(|incident| Match { incident, item: Some(id), line: None })
+            .map(|incident| Match { incident, item: Some(id), text: None })
             .collect();
         let mut hits = Vec::new();
         for batch in matches.chunks(MAX_HITS + 1) {
@@ -70,11 +109,12 @@ impl IncidentReader {
     }
 
     pub(crate) async fn build_hits(&self, matches: &[Match]) -> Result<Vec<Hit>, ApiError> {
-        let keys = matches.iter().filter_map(Match::preview_key).collect();
-        let mut previews = self.incidents.find_previews(keys).await?;
+        let keys: HashSet<_> = matches.iter().flat_map(Match::list_preview_keys).collect();
+        let previews = self.incidents.find_previews(keys.into_iter().collect()).await?;
         let hits = matches.iter().filter_map(|found| {
-            let chip = found.preview_key().and_then(|key| previews.remove(&key));
-            let text = found.line.as_ref().or(chip.as_ref().map(|chip| &chip.text))?;
+            let chip = found.item.and_then(|id| found.find_preview(&previews, id));
+            let line = found.text.as_ref().map(|text| &text.line);
+            let text = line.or(chip.map(|chip| &chip.text))?;
             let row = &found.incident.row;
             Some(Hit {
                 slug: row.slug.clone(),
@@ -83,7 +123,8 @@ impl IncidentReader {
                 opened: row.opened,
                 thing: found.item,
                 excerpt: one_line(text, EXCERPT_CHARS),
-                chip,
+                chip: chip.cloned(),
+                warning: found.find_warning(&previews),
             })
         });
         Ok(hits.collect())
@@ -118,7 +159,15 @@ pub(crate) fn select_matches(
         .filter_map(|hit| {
             let line = hit.text.lines().find(|line| contains_all(line, words)).unwrap_or(&hit.text);
             let incident = Arc::clone(*incidents.get(&hit.ledger)?);
-            Some(Match { incident, item: hit.thing, line: Some(line.to_owned()) })
+            let cited = citations(&hit.text).into_iter().map(|(id, _)| id);
+            let text = MatchedText {
+                seq: hit.seq,
+                whole: hit.text.clone(),
+                line: line.to_owned(),
+                // The preview of an ID that does not exist would cost a replay of its incident.
+                cited: cited.filter(|id| incident.may_contain(*id)).collect(),
+            };
+            Some(Match { incident, item: hit.thing, text: Some(text) })
         })
         .take(MAX_HITS + 1)
         .collect()

@@ -23,8 +23,6 @@
 
 mod later;
 
-pub use later::describe_later_events;
-
 pub use later::check_live_summary;
 
 use crate::id::AnyId;

@@ -13,7 +13,6 @@ use ledger::rules::find_retraction_warning;
 use ledger::rules::steps::{Step, StepRole};
 use report::{NumberPoints, build_report};
 use views::cautions::Cautions;
-use views::chat::chat_copy;
 use views::inbox::{Kind, list_messages};
 
 const F1: FindingId = FindingId(1);
@@ -98,7 +97,6 @@ fn read_places(fixture: &Fixture) -> Vec<String> {
         read_flag(F1.into()),
         read_flag(H1.into()),
         draft_summary(state).status.unwrap_or_default(),
-        chat_copy(state, &"cache".into(), ""),
         list_printed(fixture, Profile::Internal).concat(),
         list_printed(fixture, Profile::Management).concat(),
     ]

@@ -3,29 +3,28 @@
 use crate::chain::chain;
 use crate::every_kind::events;
 use crate::fixture::{Fixture, person};
+use ledger::model::actor::Names;
 use ledger::model::command::{Command, NoteCommand};
 use ledger::model::event::{Event, Profile};
+use ledger::model::publication::Appendix;
 use ledger::model::state::State;
 use ledger::replay::apply::fold;
 use ledger_format::decode;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
-use report::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
+use report::{NumberPoints, ReportExport, ReportMedia, build_report};
 use serde_json::Value;
 
 const MARKER: &str = "CONFIDENTIAL";
 
 /// Returns the Markdown and the HTML export.
 fn export(state: &State, profile: Profile) -> [String; 2] {
-    let document = for_profile(post_mortem(state).expect("the incident is open"), profile, state);
-    let lint: Vec<String> = document.lint.iter().map(Lint::message).collect();
-    let options = ExportOptions {
-        exporter: MARKER,
-        lint: &lint,
-        head: "00",
-        charts: &Charts::new(),
-        has_files: false,
-    };
-    [markdown(&document, options), html(&document, "", options)]
+    let (names, numbers) = (Names::default(), NumberPoints::default());
+    let report = build_report(state, &names, profile, &Appendix::defaults(), &numbers);
+    let report = report.expect("the incident is open");
+    let (proofs, images) = Default::default();
+    let (media, export) =
+        (ReportMedia::new(&proofs, &images), ReportExport::new(MARKER, "00", false));
+    [report.to_markdown(media, export), report.to_html(media, export, "")]
 }
 
 fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {

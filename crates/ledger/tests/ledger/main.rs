@@ -14,6 +14,7 @@ mod assignees;
 mod attributes;
 mod audiences;
 mod authoring;
+mod briefs;
 mod chain;
 mod completeness;
 mod conclusions;

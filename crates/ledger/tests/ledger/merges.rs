@@ -14,7 +14,7 @@ use report::{NumberPoints, build_report};
 use serde_json::json;
 use views::header::header;
 use views::hypothesis_board::hypothesis_board;
-use views::hypothesis_standing::{Standing, describe_standing};
+use views::hypothesis_standing::{Standing, describe_standing, find_merge_loser};
 use views::inbox::list_messages;
 use views::overview::build_overview;
 use views::question_status::find_status;
@@ -364,4 +364,21 @@ fn a_test_waits_for_nobody_while_its_hypothesis_is_ruled_out() {
         Command::Hypothesis(HypothesisCommand::Demote { hypothesis: H1, why }),
     );
     assert_eq!(find_waiting(&fixture), [false; 4]);
+}
+
+#[test]
+fn the_hypothesis_that_a_merge_would_rule_out_is_known_beforehand() {
+    let hunch = HypothesisId(4);
+    for (absorbed, survivor, loser) in
+        [(H1, H2, Some(H2)), (H2, H1, Some(H2)), (H1, hunch, Some(hunch)), (H2, H3, None)]
+    {
+        let mut fixture = proposed();
+        let note = HypothesisCommand::NoteHunch { text: "It is DNS.".into() };
+        fixture.execute(&person("carla"), Command::Hypothesis(note));
+        answer(&mut fixture, Q1, Observed::Yes);
+        let all = &fixture.state.hypotheses;
+        assert_eq!(find_merge_loser(&fixture.state, &all[&absorbed], &all[&survivor]), loser);
+        merge(&mut fixture, absorbed, Some(survivor));
+        assert_eq!(Standing::of(&fixture.state, survivor) == Standing::RuledOut, loser.is_some());
+    }
 }

@@ -63,17 +63,11 @@ fn only_the_successor_is_told_of_a_handover_until_their_first_update() {
 }
 
 #[test]
-fn the_first_finding_ends_the_setup_and_tops_the_activity() {
+fn the_first_finding_ends_the_setup() {
     let mut fixture = Fixture::open();
     assert!(overview(&fixture, "carla", 0).setup.expect("a new incident").has_team);
     fixture.record_finding("The pool is full.");
-    let overview = overview(&fixture, "carla", 0);
-    assert_eq!(overview.setup, None);
-    let activity: Vec<_> = overview.activity.into_iter().map(|row| row.text).collect();
-    assert_eq!(
-        activity,
-        ["New finding in Metrics", "Max ran a query", "Carla opened the incident"]
-    );
+    assert_eq!(overview(&fixture, "carla", 0).setup, None);
 }
 
 #[test]

@@ -2,7 +2,9 @@
 
 use crate::fixture::{Fixture, person};
 use ledger::id::HypothesisId;
-use ledger::model::command::{ActionCommand, Command, HypothesisChange, HypothesisCommand};
+use ledger::model::command::{
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, IncidentCommand, NoteCommand,
+};
 use ledger::rules::drafts::draft_summary;
 use ledger::text::{abridge, headline, one_line};
 use proptest::prelude::*;
@@ -52,9 +54,12 @@ proptest! {
         let names = crate::fixture::names();
         prop_assert!(is_whole_or_marked(&action_summaries(state, &names)[0].title, &action));
         let drafts = draft_summary(state);
-        prop_assert!(drafts.status.is_some_and(|status| status.contains(&cause)));
-        prop_assert!(drafts.next_step.is_some_and(|next_step| next_step.contains(&action)));
-        let chat = chat_copy(state, &"any".into(), "https://inquest.example");
+        let (status, next_step) = (drafts.status.expect("a draft"), drafts.next_step.expect("a draft"));
+        prop_assert!(status.contains(&cause) && next_step.contains(&action));
+        fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteStatus { text: status }));
+        let plan = IncidentCommand::SetNextStep { text: next_step };
+        fixture.execute(&person("carla"), Command::Incident(plan));
+        let chat = chat_copy(&fixture.state, &"any".into(), "https://inquest.example");
         prop_assert!(chat.contains(&cause) && chat.contains(&action), "{chat}");
     }
 }

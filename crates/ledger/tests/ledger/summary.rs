@@ -97,7 +97,10 @@ fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepte
     rule_out_first(&mut fixture);
     assert_eq!(check_summary(&fixture.state).status.as_deref(), Some(RULED_OUT));
     let chat = copy_for_chat(&fixture);
-    assert!(chat.contains(&format!("Out of date. {RULED_OUT}")), "{chat}");
+    assert!(
+        chat.contains("Out of date. “Release 4.2 of the indexer fills the disk” was ruled out"),
+        "{chat}"
+    );
     assert!(!chat.contains("Leading"), "{chat}");
     let brief = format!("{:?}", brief_with_names(&fixture.state, &Names::default()));
     assert!(brief.contains("**Out of date:** “Release 4"), "{brief}");

@@ -155,7 +155,9 @@ fn direct_and_indirect_dependents_of_a_retraction_are_flagged() {
 fn the_chat_summary_flags_retracted_dependencies() {
     let copy =
         chat_copy(&with_retraction().state, &"lock-convoy".into(), "https://inquest.example");
-    assert!(copy.contains("Elsewhere: F-2. (depends on a retracted claim)"), "{copy}");
+    let status =
+        "Depends on a retracted claim. It said: Elsewhere: “So it is elsewhere, this finding”.";
+    assert!(copy.contains(status), "{copy}");
 }
 
 #[test]

@@ -16,6 +16,7 @@ use ledger::model::state::State;
 use ledger::rules::milestone_times;
 use serde::{Deserialize, Serialize};
 use service_types::error::ApiError;
+use service_types::records::IncidentSummary;
 use utoipa::ToSchema;
 use views::incident_row::{IncidentRow, incident_row};
 
@@ -71,7 +72,7 @@ pub(crate) struct Incident {
     /// The latest status summary.
     #[serde(skip_serializing_if = "Option::is_none")]
     summary: Option<String>,
-    /// Why the summary is out of date. A list of incidents does not check this.
+    /// Why the summary is out of date.
     #[serde(skip_serializing_if = "Option::is_none")]
     summary_warning: Option<String>,
     url: String,
@@ -91,9 +92,9 @@ pub(crate) struct IncidentMatch {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     pub excerpt: String,
-    /// Why the item should not be relied on.
+    /// Why the excerpt should not be relied on.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub warning: Option<&'static str>,
+    pub warning: Option<String>,
 }
 
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -117,7 +118,7 @@ impl IncidentStatus {
 }
 
 impl Incident {
-    pub fn new(engine: &Engine, row: IncidentRow, private: bool) -> Self {
+    fn new(engine: &Engine, row: IncidentRow, private: bool) -> Self {
         Self {
             private,
             url: format!("{}/i/{}", engine.public_url, row.slug),
@@ -140,6 +141,11 @@ impl Incident {
         lessons: Option<Lessons>,
     ) -> Self {
         Self { matches: Some(matches), lessons, ..self }
+    }
+
+    pub(crate) fn from_summary(engine: &Engine, summary: IncidentSummary) -> Self {
+        let IncidentSummary { row, private, status_warning, .. } = summary;
+        Self { summary_warning: status_warning, ..Self::new(engine, row, private) }
     }
 
     pub(crate) fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {

@@ -8,6 +8,7 @@ pub(super) use describe::{Item, Kind, Preview, Status, describe_item};
 use super::numbers::check_item;
 use super::results::{Reference, open_citation};
 use crate::context::Context;
+use crate::incident_list::warn_of_hit;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use ledger::id::AnyId;
@@ -156,6 +157,9 @@ struct SearchHit {
     id: Option<String>,
     status: Option<Status>,
     excerpt: String,
+    /// Why the excerpt should not be relied on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
 }
 
 async fn search(context: Context, input: Search) -> Result<SearchPage, Problem> {
@@ -166,6 +170,7 @@ async fn search(context: Context, input: Search) -> Result<SearchPage, Problem> 
     }
     let (items, next_cursor) = context.pager.page(found.hits.into_iter().map(|hit| SearchHit {
         id: hit.thing.map(String::from),
+        warning: warn_of_hit(&hit),
         status: hit.thing.and_then(|id| describe_item(&context, id)).map(|item| item.status),
         excerpt: hit.excerpt,
     }));

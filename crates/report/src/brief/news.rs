@@ -1,13 +1,14 @@
 //! What happened in the last shift: actions, hypotheses, retractions, open questions and paragraphs.
 
-use super::present::find_latest_note;
+use super::add_author;
+use super::present::{find_latest_note, quote_paragraph};
 use crate::Section;
 use crate::format::{cite, format_time};
-use crate::note::mark_unverified_zero;
 use crate::sections::{prose, section, table};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::AnyId;
+use ledger::model::actor::Names;
 use ledger::model::state::{Action, LifecycleChange, Stamp, State};
 use ledger::rules::action_status::{judge_action, pending_actions};
 use ledger::rules::find_reopening;
@@ -62,10 +63,14 @@ impl Item {
 }
 
 impl News {
-    pub(super) fn collect(state: &State, now: Micros) -> Self {
-        let mut kinds =
-            [list_actions, list_hypotheses, list_retractions, list_questions, list_paragraphs]
-                .map(|list| list(state));
+    pub(super) fn collect(state: &State, names: &Names, now: Micros) -> Self {
+        let mut kinds = [
+            list_actions(state),
+            list_hypotheses(state),
+            list_retractions(state),
+            list_questions(state),
+            list_paragraphs(state, names),
+        ];
         let newest = kinds.iter().flatten().map(|item| item.seq).max().unwrap_or(0);
         let handover = find_handover(state, newest, now);
         let start = handover.map_or(0, |stamp| stamp.seq);
@@ -230,7 +235,7 @@ fn list_questions(state: &State) -> Vec<Item> {
 }
 
 /// Leaves out the paragraph with which the brief starts.
-fn list_paragraphs(state: &State) -> Vec<Item> {
+fn list_paragraphs(state: &State, names: &Names) -> Vec<Item> {
     let quoted = find_latest_note(state).map(|paragraph| paragraph.id);
     let others = state
         .paragraphs
@@ -238,8 +243,9 @@ fn list_paragraphs(state: &State) -> Vec<Item> {
         .filter(|paragraph| Some(paragraph.id) != quoted && !state.is_retracted(paragraph.id));
     let items = others.filter_map(|paragraph| {
         let version = newest_head(paragraph)?;
-        let mark = mark_unverified_zero(state, paragraph);
-        let text = format!("**Note:** {}{mark}", quote(&version.text));
+        let label = escape_markdown(&add_author("Note", names, &paragraph.written.by));
+        let text =
+            format!("**{label}:** {}", quote_paragraph(state, names, paragraph, MAX_TEXT_CHARS));
         Some(Item::new(paragraph.id, &version.stamp, text))
     });
     items.collect()

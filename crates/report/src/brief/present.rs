@@ -1,14 +1,16 @@
 //! The start of the handover brief: what the rules and the people last said, and how long ago.
 
+use super::add_author;
 use crate::Section;
 use crate::format::{cite, format_time};
 use crate::note::mark_unverified_zero;
 use crate::sections::{prose, section};
 use evidence::display::format_duration;
 use evidence::time::Micros;
-use ledger::model::state::{AuthoredText, Paragraph, State};
+use ledger::model::actor::Names;
+use ledger::model::state::{AuthoredText, Paragraph, Stamp, State, Version};
 use ledger::text::{abridge, escape_markdown, single_line};
-use views::chip::newest_head;
+use views::context::find_name;
 use views::item_title::describe_stale_summary;
 
 /// About four sentences. The paragraph's ID leads to the rest.
@@ -16,19 +18,19 @@ const MAX_NOTE_CHARS: usize = 400;
 /// As on the overview: a greater age only hides the date.
 const MAX_AGE_SECS: i64 = 30 * 86_400;
 
-pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
+pub(super) fn list_sections(state: &State, names: &Names, now: Micros) -> Vec<Section> {
     let stale = describe_stale_summary(state);
     let quote = |anchor, title, written: Option<&AuthoredText>, warning: Option<String>| {
         let written = written?;
         let warning =
             warning.map(|warning| prose(format!("**Out of date:** {}", escape_markdown(&warning))));
         let blocks = warning.into_iter().chain([prose(&written.text)]).collect();
-        Some(section(anchor, &add_age(title, written.stamp.at, now), blocks))
+        Some(section(anchor, &write_heading(title, names, &written.stamp, now), blocks))
     };
     let next_step = state.next_step();
     let sections = [
         describe_rules(state, now).map(|text| section("rules", "Alert rules", vec![prose(text)])),
-        quote_latest_note(state, now),
+        quote_latest_note(state, names, now),
         quote("stand", "Status", state.stand.last().map(AsRef::as_ref), stale.status),
         quote("next-step", "Next step", next_step, stale.next_step),
         quote("impact", "Impact", state.impact.last().map(AsRef::as_ref), stale.impact),
@@ -44,12 +46,31 @@ pub(super) fn find_latest_note(state: &State) -> Option<&Paragraph> {
     is_newer.then_some(paragraph.as_ref())
 }
 
-fn quote_latest_note(state: &State, now: Micros) -> Option<Section> {
+fn quote_latest_note(state: &State, names: &Names, now: Micros) -> Option<Section> {
     let paragraph = find_latest_note(state)?;
-    let text = abridge(&single_line(&newest_head(paragraph)?.text), MAX_NOTE_CHARS)
-        + mark_unverified_zero(state, paragraph);
-    let heading = add_age("Latest note", paragraph.written.at, now);
+    let text = quote_paragraph(state, names, paragraph, MAX_NOTE_CHARS);
+    let heading = write_heading("Latest note", names, &paragraph.written, now);
     Some(section("latest-note", &heading, vec![prose(text + &cite([paragraph.id]))]))
+}
+
+/// The paragraph as Markdown, with whoever else edited it. Conflicting edits are all quoted, because
+/// nobody has said which is right.
+pub(super) fn quote_paragraph(
+    state: &State,
+    names: &Names,
+    paragraph: &Paragraph,
+    max_chars: usize,
+) -> String {
+    let quote = |version: &Version| {
+        let editor = find_name(names, &version.stamp.by)
+            .filter(|_| version.stamp.by != paragraph.written.by)
+            .map(|name| format!(" *(edited by {})*", escape_markdown(&name)));
+        abridge(&single_line(&version.text), max_chars) + &editor.unwrap_or_default()
+    };
+    let is_current = |version: &&Version| paragraph.heads.contains(&version.stamp.seq);
+    let texts: Vec<String> = paragraph.versions.iter().filter(is_current).map(quote).collect();
+    let conflict = if texts.len() > 1 { "**Conflicting edits:**\n" } else { "" };
+    format!("{conflict}{}{}", texts.join("\n**Or:** "), mark_unverified_zero(state, paragraph))
 }
 
 /// The brief is built from the record, so it says when the rules were read. `None` without rules.
@@ -73,9 +94,11 @@ fn describe_rules(state: &State, now: Micros) -> Option<String> {
     Some(format!("{basis}: {}.", escape_markdown(&condition)))
 }
 
-fn add_age(title: &str, written: Micros, now: Micros) -> String {
-    if now.secs() - written.secs() > MAX_AGE_SECS {
-        return format!("{title}, {}", format_time(written));
+/// Such as `Status by Ada, 10 min ago`.
+fn write_heading(title: &str, names: &Names, written: &Stamp, now: Micros) -> String {
+    let title = add_author(title, names, &written.by);
+    if now.secs() - written.at.secs() > MAX_AGE_SECS {
+        return format!("{title}, {}", format_time(written.at));
     }
-    format!("{title}, {} ago", format_duration(now.0.saturating_sub(written.0)))
+    format!("{title}, {} ago", format_duration(now.0.saturating_sub(written.at.0)))
 }

@@ -8,14 +8,14 @@ use super::{
 };
 use crate::evidence_list::tabulate_references;
 use crate::format::cite;
-use crate::quotes::quote_lines;
 use crate::sections::{prose, section, table};
 use crate::{Block, Document, KEY_FIGURES, LEAD_CHART, Section};
 use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::model::state::State;
+use ledger::model::state::{Finding, State};
+use ledger::rules::evidence_behind;
 use ledger::rules::evidence_title::{title_evidence, title_without_query};
-use ledger::text::{Prose, escape_markdown};
+use ledger::text::{Prose, cited_lines, escape_markdown};
 use std::collections::BTreeSet;
 use views::proof::ProofRequest;
 
@@ -148,7 +148,7 @@ impl Converter<'_> {
     fn choose_item(&self, claim: &Claim) -> Option<(AnyId, EvidenceId)> {
         let evidence = claim.evidence.first()?.id;
         let finding = claim.finding.and_then(|id| self.state.findings.get(&id));
-        let quoting = finding.filter(|finding| !quote_lines(self.state, finding).is_empty());
+        let quoting = finding.filter(|finding| cites_lines(self.state, finding));
         Some((quoting.map_or(evidence.into(), |finding| finding.id.into()), evidence))
     }
 }
@@ -178,4 +178,9 @@ fn convert_retracted(claim: &RetractedClaim) -> Block {
     let RetractedClaim { text, origin, reason } = claim;
     let origin = escape_markdown(origin);
     prose(format!("**Retracted:** ~~{}~~ ({origin})\n**Why:** {}", text.0, reason.0))
+}
+
+fn cites_lines(state: &State, finding: &Finding) -> bool {
+    let evidence = evidence_behind(state, &finding.cites);
+    evidence.into_iter().any(|id| !cited_lines(&finding.text, id.into()).is_empty())
 }

@@ -21,8 +21,6 @@ pub struct IncidentListing {
 pub struct IncidentRemarks {
     /// When its status was written.
     pub status_at: Option<Micros>,
-    /// Why that status is out of date.
-    pub status_warning: Option<String>,
     pub overdue_follow_ups: usize,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duration: Option<StatedDuration>,

@@ -33,6 +33,8 @@ pub struct Hit {
     /// The item's current status.
     pub chip: Option<Chip>,
     pub excerpt: String,
+    /// Why the excerpt should not be relied on, apart from the status of its item.
+    pub warning: Option<String>,
 }
 
 /// Does not implement `Debug`, because it may contain a secret.

@@ -16,8 +16,7 @@ impl Proof {
         parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
     }
 
-    /// The content without the title, in the form that
-    /// `report::render_excerpt` draws.
+    /// The content without the title.
     pub fn to_text(&self) -> String {
         let lines: Vec<String> = match &self.content {
             ProofContent::Chart(chart) => return chart.description.clone(),

@@ -126,13 +126,6 @@ async fn a_question_unseen_for_more_than_five_minutes_stands_out() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_waiting_query_is_shown_with_its_asker() {
-    let site = Site::start().await;
-    let html = site.page("cora", &format!("{OVERVIEW}?tab=activity")).await;
-    assert!(extract(&html, "ana is running a query", "</li>").contains("E-7"));
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_historical_page_starts_with_a_banner() {
     let site = Site::start().await;
     let html = site.page("cora", &format!("{OVERVIEW}?at=2026-09-10T16:30:00Z")).await;

@@ -2,8 +2,8 @@
 
 use super::Editor;
 use super::forms::render_form;
+use crate::features::post_mortem::export::PREVIEW_ID;
 use crate::features::post_mortem::follow_ups::render_follow_up_tools;
-use crate::features::post_mortem::preview::PREVIEW_ID;
 use crate::glue;
 use crate::markup::html::Html;
 use crate::markup::report_screen::{SectionScreen, SheetForm};

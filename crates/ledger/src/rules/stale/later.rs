@@ -77,7 +77,7 @@ fn find_relapse_since(state: &State, written: Micros) -> Option<Micros> {
 
 /// Names the latest relapse, or else the latest action, or else the latest retraction. A plan may
 /// well outlast a relapse or a retraction, so only an action that it does not mention overtakes it.
-pub fn describe_later_events(
+fn describe_later_events(
     state: &State,
     written: &AuthoredText,
     purpose: Purpose,
