@@ -9,15 +9,12 @@ fn only_markup_that_was_escaped_elsewhere_is_trusted() {
     let callers = [
         // Maud has escaped its template.
         (MAUD_HOME, 2),
-        // The engine draws the chart of leadership.
-        ("app/src/markup/leadership.rs", 1),
         // The ledger renders the sections of the post-mortem.
         ("app/src/markup/report_editor.rs", 1),
         // `Scope::describe` puts fixed words between the names that its caller escapes.
         ("app/src/markup/scope.rs", 1),
-        // These two show drawings of `charts::inline`.
+        // It shows drawings of `charts::inline`.
         ("app/src/markup/tally.rs", 1),
-        ("app/src/markup/wall/graphs.rs", 1),
         // A `ChartProof` is stored, and so holds strings.
         ("crates/charts/src/inline/figure/leadership.rs", 2),
         // These two take the SVG that ECharts has drawn.

@@ -23,7 +23,7 @@ use service_types::analyses::Params;
 #[cfg(feature = "ssr")]
 use service_types::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView};
 #[cfg(feature = "ssr")]
-use views::timeline_drawing::is_row_cited;
+use views::timeline_items::is_row_cited;
 
 /// A large system deploys all the time, and What changed has the whole list.
 #[cfg(feature = "ssr")]

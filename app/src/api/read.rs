@@ -2,7 +2,6 @@
 //! state.
 
 use super::codec::Text;
-use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
 use ledger::replay::ratings::Ratings;
 use leptos::prelude::*;
@@ -10,7 +9,7 @@ use report::Difference;
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
 use service_types::records::{
-    DemoPerson, Hits, IncidentListing, Incidents, Page, ParsedPaste, ResultView,
+    DemoPerson, Hits, IncidentListing, Incidents, ParsedPaste, ResultView,
 };
 
 #[cfg(feature = "ssr")]

@@ -20,7 +20,7 @@ use {
     ledger::model::state::State,
     services::Services,
     services::caller::Session,
-    views::timeline_drawing::Item,
+    views::timeline_items::Item,
 };
 
 /// The Timeline page has room for every broker of a small cluster.

@@ -7,7 +7,7 @@ use ledger::rules::action_status::ActionStatus;
 use report::model::{TagTone, tones};
 use views::hypothesis_board::HypothesisStatus;
 use views::hypothesis_standing::Standing;
-use views::timeline_drawing::Category;
+use views::timeline_items::Category;
 
 impl From<TagTone> for Tone {
     fn from(tone: TagTone) -> Self {

@@ -30,7 +30,7 @@ use views::context::{claim_text, find_name};
 use views::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
 use views::hypothesis_standing::list_waiting_questions;
 use views::item_title::item_title;
-use views::timeline_drawing::format_occurred;
+use views::timeline_items::format_occurred;
 use views::timeline_list::timeline_strip;
 use views::wording::describe_question;
 

@@ -22,7 +22,7 @@ use ledger::rules::{incident_start, milestone_times};
 use ledger::text::{Prose, single_line};
 use std::collections::{BTreeMap, BTreeSet};
 use views::time_axis::draw_file;
-use views::timeline_drawing::{Axis, Item, Kind, Lanes, extent, format_occurred, items};
+use views::timeline_items::{Axis, Item, Kind, Lanes, extent, format_occurred, items};
 use views::timeline_list::step_entries;
 
 /// In pixels, chosen to fit an A4 page.

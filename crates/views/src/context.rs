@@ -37,7 +37,7 @@ impl<'a> ViewContext<'a> {
         let known = self.names.0.get(id);
         Person {
             id: id.clone(),
-            name: find_name(self.names, id).unwrap_or_else(|| if id.0 == SYSTEM_ACTOR { "Inquest".to_owned() } else { id.0.clone() }),
+            name: find_name(self.names, id).unwrap_or_else(|| id.0.clone()),
             by_link: known.is_some_and(|name| name.by_link),
             agent: known.is_some_and(|name| name.agent),
             is_me: id == self.viewer,
@@ -194,7 +194,9 @@ impl ReferencedIds {
 
 /// A name that came by a link is marked, because nobody has checked it.
 pub fn find_name(names: &Names, id: &ActorId) -> Option<String> {
-    let known = names.0.get(id)?;
+    let Some(known) = names.0.get(id) else {
+        return (id.0 == SYSTEM_ACTOR).then(|| "Inquest".to_owned());
+    };
     Some(match (known.by_link, known.agent) {
         (true, true) => format!("{} (agent)", known.name),
         (true, false) => format!("{} (guest)", known.name),

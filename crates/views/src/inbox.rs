@@ -166,15 +166,6 @@ pub fn list_current(state: &State, names: &Names, me: &ActorId) -> Vec<Message> 
     messages
 }
 
-/// The room's latest decision about an item or the incident's status, worded for an outsider.
-pub(crate) fn find_newest_decision(state: &State, names: &Names) -> Option<Message> {
-    let nobody = ActorId(String::new());
-    let news = decisions::list(&Inbox::new(state, names, &nobody));
-    news.into_iter()
-        .filter(|message| message.item.is_some() || message.kind == Kind::IncidentStatus)
-        .max_by_key(|message| message.seq)
-}
-
 /// The event that last resolved the incident.
 fn find_resolution_seq(state: &State) -> Option<u64> {
     let resolution = state

@@ -2,7 +2,7 @@
 
 use crate::chip::{Chips, chip_of};
 use crate::time_axis::{draw_file, join_windows};
-use crate::timeline_drawing::{Axis, Item, Kind, Lanes, Revision, extent, gaps, items};
+use crate::timeline_items::{Axis, Item, Kind, Lanes, Revision, extent, gaps, items};
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::{AnyId, QuestionId, Slug};
 use ledger::model::actor::Names;

@@ -2,8 +2,8 @@
 
 use crate::chip::chip_of;
 use crate::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
-use crate::timeline_drawing::trigger::add_trigger;
-use crate::timeline_drawing::{
+use crate::timeline_items::trigger::add_trigger;
+use crate::timeline_items::{
     Axis, Category, Item, Kind, Lanes, Revision, find_repeated_actions, items,
 };
 use evidence::time::Micros;

@@ -11,7 +11,7 @@ use service_types::error::ApiError;
 use services::caller::Session;
 use std::collections::BTreeMap;
 use views::timeline::{TimelineParams, TimelineRow, draw_standalone, entries};
-use views::timeline_drawing::Revision;
+use views::timeline_items::Revision;
 use workflows::exports::csv::{escape_formula, write_rows};
 
 /// The same query parameters as the timeline page.

@@ -19,7 +19,7 @@ use evidence::time::{Micros, Window};
 use ledger::text::one_line;
 use leptos::prelude::*;
 use std::ops::Range;
-use views::timeline_drawing::{Axis, Kind, Lanes, items};
+use views::timeline_items::{Axis, Kind, Lanes, items};
 
 const MICROS_PER_SECOND: i64 = 1_000_000;
 /// A marker is only a label. The timeline has its whole text.

@@ -6,7 +6,7 @@ use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
 use ledger::model::event::{EntryType, Milestone};
 use leptos::prelude::*;
-use views::timeline_drawing::Category;
+use views::timeline_items::Category;
 
 pub(super) fn render_category(category: Category) -> AnyView {
     let (tone, symbol) = appearance::of_category(category);

@@ -24,7 +24,7 @@ use ledger::text::one_line;
 use leptos::context::Provider;
 use leptos::prelude::*;
 use views::chip::Chips;
-use views::timeline_drawing::Category;
+use views::timeline_items::Category;
 
 const END_HINT: &str = "Enter “open” if ongoing.";
 const MAX_MERGE_CHOICES: usize = 8;

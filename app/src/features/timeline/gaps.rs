@@ -11,7 +11,7 @@ use ledger::model::event::format_time_range;
 use leptos::prelude::*;
 use views::chip::Chips;
 use views::timeline::{Gap, TimelinePage, TimelineParams, page_of};
-use views::timeline_drawing::{Axis, is_from_stream};
+use views::timeline_items::{Axis, is_from_stream};
 use views::timeline_list::listed_items;
 
 const THRESHOLDS_MINS: [u32; 5] = [5, 15, 30, 60, 240];

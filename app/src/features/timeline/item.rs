@@ -23,8 +23,8 @@ use leptos::prelude::*;
 use server_fn::ServerFn;
 use views::chip::Chips;
 use views::parts::Attribution;
-use views::timeline_drawing::{Category, Kind};
 use views::timeline_entry::{TimelineEntryPage, TimelineEntryView};
+use views::timeline_items::{Category, Kind};
 
 pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
     let chips = context.chips;

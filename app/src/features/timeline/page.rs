@@ -29,7 +29,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use views::time_axis::{Links, RecordedRows};
 use views::timeline::{TimelineParams, choose_window};
-use views::timeline_drawing::{Axis, is_from_stream};
+use views::timeline_items::{Axis, is_from_stream};
 use views::timeline_list::{PAGE_SIZE, TimelineView, listed_items, timeline_view};
 
 /// Only the chart follows each zoom step. The list and the URL follow after this pause.

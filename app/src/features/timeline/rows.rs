@@ -23,7 +23,7 @@ use ledger::text::citations;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 use views::chip::{Chips, ItemStatus};
-use views::timeline_drawing::{Axis, Category, Revision};
+use views::timeline_items::{Axis, Category, Revision};
 use views::timeline_list::EntryRow;
 
 const PIN_FORM: &str = "pin";

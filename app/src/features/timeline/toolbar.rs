@@ -8,7 +8,7 @@ use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
 use leptos::prelude::*;
 use views::timeline::{TimelinePage, TimelineParams};
-use views::timeline_drawing::{Axis, Lanes};
+use views::timeline_items::{Axis, Lanes};
 
 pub(super) fn stream_menu(page: PageContext, selected: RwSignal<Option<StreamKey>>) -> AnyView {
     let streams = page.streams.get().into_iter().map(|(key, name)| (Some(key), name));

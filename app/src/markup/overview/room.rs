@@ -19,7 +19,7 @@ use services::shared_drawing::Drawing;
 use std::sync::Arc;
 use views::time_axis::{Links, Marks, Space, draw_ticks, is_change};
 use views::timeline::TimelineParams;
-use views::timeline_drawing::{Axis, Category, Item, Lanes};
+use views::timeline_items::{Axis, Category, Item, Lanes};
 use views::timeline_list::{listed_items, timeline_strip};
 
 /// The overview's axis on a laptop. Three lines of changes leave the leads on the screen.

@@ -86,7 +86,7 @@ pub(super) fn draw_headline(state: &State, present: Option<&Present>, lanes: &Sh
 pub(super) fn draw_facts(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> Html {
     let alert = find_alert(state, present, lanes);
     let Some(present) = present else { return draw_record(state, lanes, alert) };
-    let headline = Headline::find(state, present, lanes, alert);
+    let headline = Headline::find(state, Some(present), lanes, alert);
     html! {
         dl class="two-facts" {
             div { dt class="sr-only" { "The metric" } (draw_metric(present, headline)) }

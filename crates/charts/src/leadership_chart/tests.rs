@@ -6,12 +6,8 @@ use crate::inline::Tone;
 use ledger::id::EvidenceId;
 use std::sync::Arc;
 
-const LAYOUTS: [LeadershipLayout; 4] = [
-    LeadershipLayout::Page,
-    LeadershipLayout::Card,
-    LeadershipLayout::Wall,
-    LeadershipLayout::Figure,
-];
+const LAYOUTS: [LeadershipLayout; 3] =
+    [LeadershipLayout::Page, LeadershipLayout::Card, LeadershipLayout::Figure];
 
 fn hour(hours: usize) -> Micros {
     Micros::from_secs(3_600 * i64::try_from(hours).unwrap())
@@ -109,32 +105,26 @@ fn many_overloaded_brokers_do_not_hide_an_absent_one() {
     counts[..10].fill(vec![Some(200), Some(109)]);
     counts[50][0] = None;
     let chart = chart(&counts, 1);
-    assert_eq!(
-        list_names(&chart, LeadershipLayout::Wall),
-        ["b0", "b1", "8 more", "b50", "89 others"]
-    );
-    assert_eq!(view(&chart, LeadershipLayout::Wall).rows[2].segments[0].level, Level::Over);
+    let rows = chart.list_rows(&chart.list_intervals(), chart.window, 5);
+    let names: Vec<&str> = rows.iter().map(|row| row.name.as_str()).collect();
+    assert_eq!(names, ["b0", "b1", "8 more", "b50", "89 others"]);
+    assert_eq!(rows[2].segments[0].level, Level::Over);
 }
 
 #[test]
 fn a_damaged_broker_keeps_its_row_although_its_count_is_even() {
     let mut chart = chart(&vec![vec![Some(9)]; 30], 0);
     chart.brokers[7].state = Some(Status { tone: Tone::Danger, label: "Log directory offline" });
-    assert_eq!(list_names(&chart, LeadershipLayout::Wall), ["b7", "29 others"]);
-    assert!(
-        draw(&chart, LeadershipLayout::Wall)
-            .html
-            .as_str()
-            .contains(">Log directory offline</text>")
-    );
+    assert_eq!(list_names(&chart, LeadershipLayout::Card), ["b7", "29 others"]);
+    let html = chart.lay_out_on_axis(hours(0, 1), 5).to_html("").into_string();
+    assert!(html.contains(">Log directory offline</span>"), "{html}");
 }
 
 #[test]
-fn small_layouts_have_bars_while_the_skew_lasts_and_lanes_afterwards() {
-    let has_lanes =
-        |at| LAYOUTS.map(|layout| draw(&incident(10, at), layout).lanes_percent.is_some());
-    assert_eq!(has_lanes(1), [true, false, false, true]);
-    assert_eq!(has_lanes(2), [true; 4]);
+fn a_card_has_bars_while_the_skew_lasts_and_lanes_afterwards() {
+    let has_lanes = |at| LAYOUTS.map(|layout| view(&incident(10, at), layout).axis.is_some());
+    assert_eq!(has_lanes(1), [true, false, true]);
+    assert_eq!(has_lanes(2), [true; 3]);
 }
 
 #[test]
@@ -150,12 +140,14 @@ fn a_snapshot_has_bars_alone() {
 }
 
 #[test]
-fn the_data_fills_the_axis_except_on_the_wall_which_shares_its_own() {
+fn the_data_fills_the_axis_except_where_other_rows_share_it() {
     let chart = LeadershipChart { window: Some(hours(0, 24)), ..incident(10, 2) };
     assert!(
         draw(&chart, LeadershipLayout::Page).html.as_str().contains("data-range=\"0 10800000\"")
     );
-    assert_eq!(view(&chart, LeadershipLayout::Wall).axis, chart.window);
+    // The second of 24 hours.
+    let html = chart.lay_out_on_axis(hours(0, 24), 5).to_html("").into_string();
+    assert!(html.contains("is-over\" style=\"left:4.17%;width:4.17%\""), "{html}");
 }
 
 #[test]

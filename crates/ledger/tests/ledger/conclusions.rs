@@ -14,7 +14,6 @@ use ledger::rules::{find_retraction_warning, may_be_mitigated, root_cause};
 use report::model::{Content, Report};
 use report::{Lint, NumberPoints, build_report, lint};
 use views::chat::chat_copy;
-use views::wall::build_wall;
 
 const H1: HypothesisId = HypothesisId(1);
 const CONCLUSION: &str = "The release kept every record, so the cache dropped the prices";
@@ -208,18 +207,6 @@ fn an_action_after_the_conclusion_raises_the_question_of_the_status() {
         ActionCommand::Done { action: None, text: "Roll back.".into(), by, at: fixture.now, how };
     fixture.execute(&person("carla"), Command::Action(done));
     assert!(may_be_mitigated(&fixture.state));
-}
-
-#[test]
-fn the_wall_has_the_conclusion_once_and_the_next_step() {
-    let mut fixture = concluded();
-    fixture.execute(
-        &person("carla"),
-        Command::Incident(IncidentCommand::SetNextStep { text: "Roll back.".into() }),
-    );
-    let wall = build_wall(&fixture.state, &names());
-    assert_eq!(format!("{wall:?}").matches(CONCLUSION).count(), 1, "{wall:?}");
-    assert_eq!(wall.next_step.expect("a next step").text, "Roll back.");
 }
 
 #[test]

@@ -130,7 +130,7 @@ fn the_timeline_drawing_has_a_date_zone_and_legend() {
     };
     assert!(svg.contains(">10 Sep 12:0"), "{svg}");
     assert!(
-        caption.0.contains("Triangles: alerts.") && caption.0.ends_with(" UTC."),
+        caption.0.contains("how long it lasted") && caption.0.ends_with(" UTC."),
         "{}",
         caption.0
     );

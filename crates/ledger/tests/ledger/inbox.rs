@@ -10,7 +10,6 @@ use ledger::model::command::{
 use ledger::model::event::{IncidentState, Observed, Role};
 use views::inbox::{Kind, list_current, list_messages, list_tasks};
 use views::question_status::{find_status, list_verdicts};
-use views::wall::build_wall;
 
 const A1: ActionId = ActionId(1);
 const H1: HypothesisId = HypothesisId(1);
@@ -321,6 +320,4 @@ fn the_resolution_replaces_earlier_news_in_the_inbox_and_on_the_wall() {
     });
     fixture.execute(&person("carla"), resolve);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::IncidentStatus]);
-    let decision = build_wall(&fixture.state, &names()).decision.expect("a decision");
-    assert_eq!(decision.heading, "Carla resolved the incident");
 }

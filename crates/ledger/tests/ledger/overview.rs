@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, names, person, report_outcome};
 use ledger::id::{ActionId, HypothesisId};
 use ledger::model::command::{
-    ActionCommand, Command, Expectation, HypothesisCommand, NewPrediction, NoteCommand, TeamCommand,
+    ActionCommand, Command, Expectation, HypothesisCommand, NewPrediction, NoteCommand,
 };
 use ledger::model::event::StatedOutcome;
 use ledger::rules::drafts::{Drafts, draft_summary};
@@ -47,19 +47,6 @@ fn the_note_is_newest_first_with_each_prediction_in_its_pass() {
     };
     assert_eq!(rows(20), "pass-2 N-4 P-3 N-3 pass-1 N-2 P-2 pass-0 P-1 N-1");
     assert_eq!(rows(3), "pass-2 N-4 P-3 N-3");
-}
-
-#[test]
-fn only_the_successor_is_told_of_a_handover_until_their_first_update() {
-    let mut fixture = Fixture::open();
-    fixture.execute(
-        &person("carla"),
-        Command::Team(TeamCommand::HandOver { to: "max".into(), streams_to: Some("carla".into()) }),
-    );
-    assert_eq!(overview(&fixture, "max", 0).handover.expect("a notice").by.name, "Carla");
-    assert_eq!(overview(&fixture, "carla", 0).handover, None);
-    fixture.execute(&person("max"), note());
-    assert_eq!(overview(&fixture, "max", 0).handover, None);
 }
 
 #[test]

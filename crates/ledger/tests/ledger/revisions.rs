@@ -20,7 +20,7 @@ use ledger::rules::{
     HypothesisState, count_tests, leading_hypothesis, likely_duplicate, root_causes, state_of,
 };
 use views::hypothesis_board::hypothesis_summaries;
-use views::timeline_drawing::{Axis, Lanes, items};
+use views::timeline_items::{Axis, Lanes, items};
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);

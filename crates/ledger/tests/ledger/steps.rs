@@ -20,7 +20,6 @@ use views::overview::build_overview;
 use views::steps::steps_view;
 use views::timeline::TimelineParams;
 use views::timeline_list::{timeline_strip, timeline_view};
-use views::wall::build_wall;
 
 const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);
@@ -204,9 +203,6 @@ fn a_retraction_flags_its_step_everywhere() {
     assert_eq!((rows[0].is_flagged, rows[1].is_flagged), (true, false));
     assert!(lint(&fixture.state).contains(&Lint::RestsOnFallen(H1.into())));
     assert!(export(&fixture, Profile::Internal).contains("~~The disk is full"));
-    let on_wall = build_wall(&fixture.state, &names()).explanation.expect("an explanation").steps;
-    let labels: Vec<&str> = on_wall.iter().map(|step| step.label.as_str()).collect();
-    assert_eq!(labels, ["Impact"]);
 }
 
 #[test]

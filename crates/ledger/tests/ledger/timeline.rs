@@ -4,9 +4,9 @@ mod report;
 mod trigger;
 
 use crate::fixture::{Fixture, ask_query, names, person};
-use crate::timeline_drawing::{NOON, window};
+use crate::time_axis::{NOON, window};
 use evidence::reading::Outcome;
-use ledger::id::{AnyId, QuestionId, Slug, TimelineEntryId};
+use ledger::id::{AnyId, QuestionId, TimelineEntryId};
 use ledger::model::command::{
     ActionCommand, Command, IncidentCommand, NewTimelineEntry, NoteCommand, QuestionCommand,
     RetractionCommand, TimelineCommand,
@@ -18,10 +18,15 @@ use ledger::model::event::{
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry, apply};
 use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
-use views::timeline::{Gap, TimelineParams, entries, timeline_page};
-use views::timeline_drawing::{Axis, Lanes, Links, Revision, items, layout, svg};
+use views::time_axis::draw_file;
+use views::timeline::{Gap, TimelinePage, TimelineParams, entries, page_of};
 use views::timeline_entry::timeline_entry_page;
+use views::timeline_items::{Axis, Lanes, Revision, items};
 use views::timeline_list::{timeline_strip, timeline_view};
+
+fn build_page(fixture: &Fixture, params: TimelineParams) -> TimelinePage {
+    page_of(&fixture.state, &items(&fixture.state, &names(), params.lanes, params.axis), params)
+}
 
 #[test]
 fn the_recorded_axis_shows_every_version_of_an_entry() {
@@ -74,8 +79,7 @@ fn a_gap_names_the_span_that_covers_it() {
             ],
         }),
     );
-    let page =
-        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
+    let page = build_page(&fixture, TimelineParams::default());
     let gap = |from, to, during: Option<u32>| Gap {
         window: window(from, to),
         during: during.map(|id| TimelineEntryId(id).into()),
@@ -84,7 +88,7 @@ fn a_gap_names_the_span_that_covers_it() {
     // The last gap extends to the latest event.
     assert_eq!(page.gaps, [gap(60, 240, Some(1)), gap(240, 360, Some(1)), gap(360, 1_440, None)]);
     let recorded = TimelineParams { axis: Axis::Recorded, ..TimelineParams::default() };
-    assert_eq!(timeline_page(&fixture.state, &names(), &Slug("x".into()), recorded, None).gaps, []);
+    assert_eq!(build_page(&fixture, recorded).gaps, []);
 }
 
 #[test]
@@ -97,11 +101,7 @@ fn a_gap_keeps_its_question_as_it_grows() {
             moments: vec![build_entry(60, "Broker A blocks.")],
         }),
     );
-    let asked = |fixture: &Fixture| {
-        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
-            .gaps[0]
-            .asked
-    };
+    let asked = |fixture: &Fixture| build_page(&fixture, TimelineParams::default()).gaps[0].asked;
     assert_eq!(asked(&fixture), None);
     let (stream, text) = ("metrics".into(), "What happened then?".into());
     let command = Command::Question(QuestionCommand::Ask {
@@ -132,8 +132,7 @@ fn the_window_and_gaps_start_at_the_onset() {
             moments: vec![build_entry(-6_000, "Deployed."), onset, build_entry(200, "The alert.")],
         }),
     );
-    let page =
-        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
+    let page = build_page(&fixture, TimelineParams::default());
     assert_eq!(
         page.rows.iter().map(|row| row.text.0.as_str()).collect::<Vec<_>>(),
         ["The alert.", "It began."]
@@ -155,9 +154,7 @@ fn a_late_retraction_does_not_widen_the_default_window() {
             moments: vec![onset, build_entry(200, "The alert.")],
         }),
     );
-    let page = |fixture: &Fixture| {
-        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
-    };
+    let page = |fixture: &Fixture| build_page(&fixture, TimelineParams::default());
     let before = page(&fixture).window;
     fixture.now = NOON.plus_secs(90 * 86_400);
     let why = "The disk is idle.".to_owned();
@@ -270,9 +267,9 @@ fn between_precision_requires_both_times() {
     let refused = fixture.try_execute(&person("max"), &between(None)).expect_err("one time");
     assert_eq!(refused.kind, RefusalKind::Invalid);
     fixture.execute(&person("max"), between(Some(NOON.plus_secs(600))));
-    let page =
-        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
-    assert!(page.drawing.contains("between 10 Sep 12:00 and 12:10, event: "), "{}", page.drawing);
+    let list = items(&fixture.state, &names(), Lanes::Kind, Axis::Occurred);
+    let drawing = draw_file(&fixture.state, &list, window(-60, 60), Axis::Occurred, 600.0);
+    assert!(drawing.contains("between 10 Sep 12:00 and 12:10, event: "), "{drawing}");
 }
 
 #[test]
@@ -305,15 +302,14 @@ fn the_page_lists_the_window_newest_first() {
     let entries =
         (0..100).map(|number| build_entry(number, &format!("Number {number}."))).collect();
     fixture.execute(&person("max"), Command::Timeline(TimelineCommand::Add { moments: entries }));
-    let slug = Slug("x".into());
-    let all = timeline_page(&fixture.state, &names(), &slug, TimelineParams::default(), None);
+    let all = build_page(&fixture, TimelineParams::default());
     assert_eq!((all.rows.len(), all.more, all.rows[0].text.0.as_str()), (60, 40, "Number 99."));
     let params = TimelineParams {
         from: Some(NOON),
         to: Some(NOON.plus_secs(300)),
         ..TimelineParams::default()
     };
-    let some = timeline_page(&fixture.state, &names(), &slug, params, None);
+    let some = build_page(&fixture, params);
     assert_eq!((some.rows.len(), some.more), (6, 0));
 }
 
@@ -502,20 +498,9 @@ fn a_span_stays_open_until_its_end_is_recorded() {
         (true, Some(fixture.state.at)),
         "it extends to the latest event"
     );
-    let drawing = svg(
-        &layout(&list, window(-60, 60), Axis::Occurred, 600.0),
-        &list,
-        &Links { thing: None, window: None, zone: None },
-    );
+    let drawing = draw_file(&fixture.state, &list, window(-60, 60), Axis::Occurred, 600.0);
     assert!(drawing.contains("since 10 Sep 12:00, ongoing"), "{drawing}");
-    let row = &timeline_page(
-        &fixture.state,
-        &names(),
-        &Slug("x".into()),
-        TimelineParams::default(),
-        None,
-    )
-    .rows[0];
+    let row = &build_page(&fixture, TimelineParams::default()).rows[0];
     assert_eq!((row.occurred.open, row.occurred.until), (true, None));
 
     let ended =
@@ -566,11 +551,7 @@ fn changes_have_their_own_lane_and_label() {
     assert_eq!(lanes(Lanes::Stream), ["changes", "no stream"]);
     assert_eq!(lanes(Lanes::Broker), ["broker A", "broker A"]);
     let list = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred);
-    let drawing = svg(
-        &layout(&list, window(-60, 60), Axis::Occurred, 600.0),
-        &list,
-        &Links { thing: None, window: None, zone: None },
-    );
+    let drawing = draw_file(&fixture.state, &list, window(-60, 60), Axis::Occurred, 600.0);
     assert!(
         drawing.contains(", change: ") && drawing.contains(", event: "),
         "both at one time, one above the other: {drawing}"

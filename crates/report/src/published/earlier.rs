@@ -18,7 +18,7 @@ use ledger::model::state::{Incident, State, TimelineEntry};
 use ledger::rules::steps::rows::list_steps;
 use ledger::rules::{explanations, milestone_times, state_since};
 use ledger::text::{escape_markdown, single_line};
-use views::timeline_drawing::format_occurred;
+use views::timeline_items::format_occurred;
 
 const SUMMARY: &str = "earlier-summary";
 /// How many pinned entries those releases listed between the milestones.

@@ -34,7 +34,7 @@ use ledger::rules::{
 use ledger::text::{escape_markdown, single_line};
 use std::collections::BTreeMap;
 use views::proof::ProofRequest;
-use views::timeline_drawing::{is_entry_cited, list_cited_changes, repeats_action};
+use views::timeline_items::{is_entry_cited, list_cited_changes, repeats_action};
 
 /// With the automatic rows, this many entries fill about half a page.
 const MAX_ENTRIES: usize = 12;

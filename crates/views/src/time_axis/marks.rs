@@ -1,7 +1,7 @@
 //! Turns the entries of the timeline, and the changes that a scan found, into marks.
 
 use super::layout::{MarkRow, Space};
-use crate::timeline_drawing::{Axis, Category, Item, Kind, format_occurred};
+use crate::timeline_items::{Axis, Category, Item, Kind, format_occurred};
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, AnyId};
 use ledger::model::event::{EntryType, Occurred};

@@ -6,7 +6,7 @@ use super::hypotheses::list_hypothesis_rows;
 use super::layout::Space;
 use super::marks::{FoundChange, Marks};
 use super::ticks::draw_ticks;
-use crate::timeline_drawing::Item;
+use crate::timeline_items::Item;
 use evidence::time::{Micros, Window, Zone};
 use ledger::model::state::State;
 use safe_html::{Html, format_html};

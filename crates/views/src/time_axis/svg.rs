@@ -5,7 +5,7 @@
 use super::layout::{Extent, MarkRow, PlacedMark, Space};
 use super::marks::Marks;
 use super::{locate, measure};
-use crate::timeline_drawing::{Axis, Item};
+use crate::timeline_items::{Axis, Item};
 use evidence::display::list_ticks;
 use evidence::time::Window;
 use ledger::model::state::State;

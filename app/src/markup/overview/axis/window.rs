@@ -8,7 +8,7 @@ use ledger::model::event::IncidentState;
 use ledger::rules::{ImpactPeriod, incident_start, list_impact_periods, onset, state_since};
 use service_types::leaders::Leaders;
 use views::time_axis::join_windows;
-use views::timeline_drawing::Item;
+use views::timeline_items::Item;
 
 /// An episode that ended longer than this before the current one began would squeeze it.
 const MAX_PAUSE_SECS: i64 = 6 * 3_600;

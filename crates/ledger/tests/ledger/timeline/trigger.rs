@@ -3,15 +3,16 @@
 use crate::fixture::{Fixture, START, names, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
-use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, Slug, TimelineEntryId};
+use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, TimelineEntryId};
 use ledger::model::command::{
     ActionCommand, Command, HypothesisChange, HypothesisCommand, NewTimelineEntry,
     RetractionCommand, TimelineCommand,
 };
 use ledger::model::event::{EntryType, Milestone, Occurred, Precision, TimelineEntryKind};
 use ledger::rules::steps::{Step, StepRole};
-use views::timeline::{TimelineParams, WIDTH, draw_incident};
-use views::timeline_drawing::{Axis, Lanes};
+use views::time_axis::draw_file;
+use views::timeline::{TimelineParams, choose_window};
+use views::timeline_items::{Axis, Lanes};
 use views::timeline_list::{EntryRow, listed_items, timeline_strip, timeline_view};
 
 const H1: HypothesisId = HypothesisId(1);
@@ -40,9 +41,9 @@ fn a_trigger_with_a_time_is_marked_and_listed_once() {
     let state = &fixture.state;
     let params = TimelineParams::default();
     let items = listed_items(state, &names(), Lanes::Kind, Axis::Occurred);
-    let slug = Slug("disk".to_owned());
-    let (_, svg) = draw_incident(state, &items, (&slug, None), params, WIDTH).expect("a drawing");
-    assert!(svg.contains(">Trigger: Release 4.2 went out</text>"), "{svg}");
+    let window = choose_window(state, &items, params, None).expect("a window");
+    let svg = draw_file(state, &items, window, Axis::Occurred, 1_000.0);
+    assert!(svg.contains(">Trigger: Release 4.2 went out</tspan>"), "{svg}");
     let view = timeline_view(state, &names(), &items, params, 40);
     assert_eq!(view.entries.iter().filter(|entry| entry.text.0.contains("4.2")).count(), 1);
     assert_eq!(view.total, view.entries.len());

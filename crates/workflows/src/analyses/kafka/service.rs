@@ -5,7 +5,6 @@ use crate::following::QUERY_TIMEOUT;
 use crate::following::kafka::{Cluster, Content, Topic, find_final_leadership, find_onset};
 use analysis::framework::selection::query_of;
 use async_trait::async_trait;
-use core_services::failed;
 use core_services::parsing::{hold_memory, require_reads};
 use core_services::requests::actors::signed_in;
 use core_services::requests::ids;

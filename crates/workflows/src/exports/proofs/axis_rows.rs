@@ -9,7 +9,7 @@ use ledger::claim::label_time;
 use ledger::model::actor::Names;
 use ledger::model::state::State;
 use views::time_axis::{Mark, Marks, Target, is_change};
-use views::timeline_drawing::{Axis, Lanes, items};
+use views::timeline_items::{Axis, Lanes, items};
 
 /// Page one has room for the brokers that stand out most, and one row for the rest.
 const MAX_BROKER_ROWS: usize = 4;
