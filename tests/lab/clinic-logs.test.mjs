@@ -8,6 +8,7 @@ import { describeMetrics, openFromAlert, serveMetrics } from "../browser/recordi
 import { sample } from "../browser/stub.mjs";
 import { serveDocuments } from "./log-scan.mjs";
 import { startSolo } from "../support/forms.mjs";
+import { loadRoom } from "../support/room.mjs";
 
 const CUTOFFS = ["2026-12-30T20:25:26.000Z", "2026-12-30T20:31:16.000Z"];
 const REPOSITORY = fileURLToPath(new URL("../samples/clinic/repo.bundle", import.meta.url));
@@ -26,7 +27,7 @@ test("a clinic's logs", async (context) => {
     const server = await openFromAlert({ blind_cutoff: CUTOFFS[number - 1], webhook }, sources);
     context.after(() => server.stop());
     await startSolo(server.ada, server.slug);
-    const { leads: html } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
+    const { leads: html } = await loadRoom(server.ada, server.slug);
     return { rest: server.rest, html, text: html.replaceAll(/<[^>]+>/g, ""), chat: JSON.stringify(server.alert) };
   }
 

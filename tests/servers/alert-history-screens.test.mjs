@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { assertNear, listNotifications, startReplay, toSecs } from "../support/replay.mjs";
+import { listParts, readParts } from "../support/room.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 
 const HOUR = 3600;
@@ -33,7 +34,6 @@ await replay.playUntil(ONSET + 600);
 
 const { ada } = replay.server;
 const read = async (incident, path = "") => (await ada.get(`/i/${incident.slug()}${path}`)).text();
-const loadScreen = async (incident) => (await ada.get(`/rpc/overview-first-screen?slug=${incident.slug()}`)).json();
 const loadHistory = async (incident) => (await incident.call("/briefing")).history;
 
 async function assertSaidEverywhere(incident, pattern) {
@@ -50,10 +50,10 @@ test("a third episode is counted everywhere, and a short history says so", async
 
 test("the strip replaces the rule's lane, links its evidence, and outlasts the first hypothesis", async () => {
   await incidents.Stalls.call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
-  const screen = await loadScreen(incidents.Stalls);
+  const screen = await incidents.Stalls.loadFirstScreen();
   assert.equal(screen.is_first_screen, false);
-  assert.deepEqual(screen.history_plot.match(/(?<=data-episode=")\w+/g), ["cleared", "cleared", "firing"]);
-  assert.match(screen.history_plot, /role="img" aria-label="3 episodes. First: 7 Sep 2026/);
+  assert.deepEqual(screen.axis.match(/(?<=data-episode=")\w+/g), ["cleared", "cleared", "firing"]);
+  assert.match(listParts(screen.axis, "episode-strip")[0], /role="img" aria-label="3 episodes. First: 7 Sep 2026/);
   assert.ok(screen.history.includes(`/${(await loadHistory(incidents.Stalls)).cite[0]}"`), screen.history);
 });
 
@@ -62,14 +62,14 @@ test("an episode from before the incident can be set aside and restored", async 
   assert.equal(choices.length, 3);
   for (const [field, count] of [["unrelated[]", /2 episodes since 9 Sep/], ["earlier[]", /3 episodes since 7 Sep/]]) {
     await ada.send("set-alerts-aside", { slug: incidents.Stalls.slug(), [field]: choices[0] });
-    assert.match((await loadScreen(incidents.Stalls)).history, count);
+    assert.match((await incidents.Stalls.loadFirstScreen()).history, count);
   }
 });
 
 test("a slow fall is charted, with its start beside the onset", async () => {
   await assertSaidEverywhere(incidents.Space, /Began to fall around 8 Sep/);
   assertNear((await loadHistory(incidents.Space)).drift_began, FALL, 2 * HOUR, "the start of the fall");
-  assert.match((await loadScreen(incidents.Space)).history_plot, />Began to fall<.*>Impact</);
+  assert.match(listParts((await incidents.Space.loadFirstScreen()).axis, "alert-plot")[0], />Began to fall<.*>Impact</);
 });
 
 test("a fault that is older than the history is given no start", async () => {
@@ -78,13 +78,13 @@ test("a fault that is older than the history is given no start", async () => {
 });
 
 test("a first episode without a drift adds nothing to the screen or the report", async () => {
-  const screen = await loadScreen(incidents.Once);
-  assert.deepEqual([screen.history, screen.history_plot], ["", ""]);
+  const screen = await incidents.Once.loadFirstScreen();
+  assert.deepEqual([screen.history, listParts(screen.axis, "episode-strip"), listParts(screen.axis, "alert-plot")], ["", [], []]);
   assert.doesNotMatch(await read(incidents.Once, "/post-mortem.md"), /History/);
 });
 
-test("the caption gives the onset once the chart has moved past it", async () => {
+test("the axis still gives the onset hours later", async () => {
   await replay.playUntil(GRID.end);
   await incidents.Once.read();
-  assert.match((await loadScreen(incidents.Once)).caption, /Impact began about (12:59|13:00):\d\d/);
+  assert.match(readParts((await incidents.Once.loadFirstScreen()).axis, "axis-onset"), /^Impact began about (10 Sep )?(12:59|13:00)/);
 });

@@ -6,6 +6,7 @@ import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
 import { buildGroup, describeSource, startAlertServer, toTime } from "../support/alerts.mjs";
+import { loadRoom, readNow } from "../support/room.mjs";
 
 /** Every fault begins at 08:00. */
 const ONSET = Date.parse("2026-04-07T08:00:00Z") / 1000;
@@ -43,7 +44,7 @@ after(async () => {
 });
 
 const read = async (path) => (await site.ada.get(path)).text();
-const loadScreen = async (slug) => JSON.parse(await read(`/rpc/overview-first-screen?slug=${slug}`));
+const loadScreen = (slug) => loadRoom(site.ada, slug);
 const loadSample = async (name) => JSON.parse(await sample(`alerts/${name}.json`));
 
 async function open(group) {
@@ -139,8 +140,8 @@ test("a past alert shows its outage and offers to record the recovery", async ()
 
   const screen = await until("the recovery", () => loadScreen(slug).then((found) => found.offers.length > 0 && found));
   assert.match(screen.offers.map(({ label }) => label).join(), /^Record recovery at 7 Apr 08:25:\d\d$/);
-  assert.match(screen.now, /Cleared at 7 Apr 08:26:\d\d<.*recovered at about 7 Apr 08:25/);
-  assert.doesNotMatch(screen.now, /Firing|No current value/);
+  assert.match(readNow(screen), /Cleared at 7 Apr 08:26:\d\d The metric recovered at about 7 Apr 08:25/);
+  assert.doesNotMatch(readNow(screen), /Firing|No current value/);
   const { alert } = await call("/briefing");
   assert.ok(alert.worst === "500, up from 3" && alert.worst_until >= "2026-04-07T08:35:00Z" && !alert.now, JSON.stringify(alert));
 

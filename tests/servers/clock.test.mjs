@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
+import { loadRoom, readParts } from "../support/room.mjs";
 
 test("after the clock is set back", async (context) => {
   const clock = await createClock(context);
@@ -12,12 +13,12 @@ test("after the clock is set back", async (context) => {
   const site = await startAlertServer(context, describeSource("metrics", "prometheus", source), clock.env);
   const slug = await site.notify(buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 7_200 }));
   await site.waitForEnd(slug);
-  const look = async () => (await (await site.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json()).now;
+  const look = async () => readParts((await loadRoom(site.ada, slug)).axis, "two-facts");
   const listReadings = async () => (await site.loadState(site.slug)).watch.readings;
   const { id } = await site.api.call(`/incidents/${site.slug}/queries`, { stream: "metrics", query: "depth", from: "now-5m", to: "now" });
   await site.ada.send("pin-watch", { slug: site.slug, evidence: id, every_secs: "600" });
   await until("the watch", async () => (await listReadings()).length === 1);
-  await until("the value", async () => (await look()).includes(">500<"));
+  await until("the value", async () => (await look()).startsWith("The metric 500 "));
   source.answer = () => 500;
   await clock.shift("-1h");
 

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { describeCode, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
+import { loadRoom } from "../support/room.mjs";
 
 const [RATE_LIMIT] = await listIncidents("homeserver");
 const HASH = RATE_LIMIT.culprit_commit.slice(0, 12);
@@ -27,7 +28,7 @@ test("the last commit before the onset is a change", async (context) => {
     assert.match(JSON.stringify(data), new RegExp(`"commit":"${HASH}`));
   });
   await context.test("it opens its diff, and the fix after the cutoff is unknown", async () => {
-    const { leads } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
+    const { leads } = await loadRoom(server.ada, server.slug);
     assert.match(leads, new RegExp(`data-run="show ${HASH}"`));
     assert.doesNotMatch(leads, /Revert/);
   });

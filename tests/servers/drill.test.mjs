@@ -7,7 +7,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startChat, startWatchedSource } from "../support/alerts.mjs";
 import { PATIENCE_MS, startDrillServer } from "../support/drill.mjs";
 import { waitForIdle } from "../support/idle.mjs";
-import { readLeadership } from "../support/wall.mjs";
+import { loadRoom, readLeadership } from "../support/room.mjs";
 
 /** The brokers for which the drill's alert holds. */
 const STALLED = 'max by (pod) (kafka_network_requestmetrics_totaltimems{request="Produce", quantile="0.99"}) > 1000';
@@ -45,10 +45,7 @@ test("the cluster follows the actions on record, whatever their wording or state
   let drill = await server.enter();
   await drill.waitForFirstLook();
   const waitForStalled = (pods) => until(`a stall of [${pods}]`, async () => String(await listStalled(drill)) === String(pods));
-  const waitForWall = (headline) => until(`${headline} on the wall`, async () => {
-    const { view } = JSON.parse(await readRpc(drill, `wall-screen?slug=${drill.slug}`));
-    return headline.test(readLeadership(view.html).headline);
-  });
+  const waitForWall = (headline) => until(`${headline} on the wall`, async () => headline.test(readLeadership(await loadRoom(drill, drill.slug)).headline));
   await waitForWall(/broker-a leads [^.]*\.\d\d times[^.]*, and has been blocked since/);
   await drill.write("record-action", { text: "Stop the replication job" });
   await drill.write("edit-item", { item: "A-1", text: "Stop the replication job, although its copies will fall behind" });

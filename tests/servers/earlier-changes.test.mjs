@@ -40,7 +40,7 @@ await replay.playUntil(ONSET + 600);
 
 const { ada } = replay.server;
 const slug = incident.slug();
-const loadScreen = async () => (await ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+const loadScreen = incident.loadFirstScreen;
 const loadOrder = async () => (await incident.call("/briefing")).leads.order;
 
 /** Returns the windows of the scan, in seconds. */

@@ -10,6 +10,7 @@ import { FAULT, buildGroup, describeSource, isScan, startAlertServer, startWatch
 import { until } from "../browser/desk.mjs";
 import { confirmRedaction, startSolo } from "../support/forms.mjs";
 import { inquest, runSql, scratchFolder } from "../support/operator.mjs";
+import { loadRoom } from "../support/room.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { RECORDINGS, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
 
@@ -131,7 +132,7 @@ test("if nothing stands out, the nearest services are offered as within noise, a
   const slug = await server.notify(buildGroup("Slower", { expression: `${latency("2m")} > 0.08` }));
   const { headline, leads } = await server.waitForEnd(slug);
   assert.deepEqual([headline, leads], ["Nothing stands out from the baseline.", []]);
-  const screen = await (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const screen = await loadRoom(server.ada, slug);
   assert.match(screen.leads, /within noise.*orders/s);
 });
 
@@ -162,7 +163,7 @@ test("a dismissed lead leaves the overview", async (context) => {
 
 test("a dismissed answer leaves the overview and the briefing", async (context) => {
   const { server, slug } = await runPass(context);
-  const loadScreen = async () => (await (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json()).leads;
+  const loadScreen = async () => (await loadRoom(server.ada, slug)).leads;
   const loadOrder = async () => (await server.api.call(`/incidents/${slug}/briefing`)).leads.order;
   assert.match(await loadScreen(), /Metrics that moved/);
   assert.equal((await loadOrder()).moved[0].service, "orders-metrics");

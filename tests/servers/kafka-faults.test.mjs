@@ -1,4 +1,4 @@
-// The Kafka pages and the wall name what failed. tests/samples/kafka-strimzi/truth.json has the expected values of the recording.
+// The Kafka pages and the time axis name what failed. tests/samples/kafka-strimzi/truth.json has the expected values of the recording.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -10,16 +10,16 @@ import { toTime } from "../support/alerts.mjs";
 import { loadAnalysis } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
+import { listParts, loadRoom, readLeadership, readParts } from "../support/room.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
-import { readLeadership } from "../support/wall.mjs";
 
 const HOUR = 3600;
 const DAY = 24 * HOUR;
 
 const at = (clock) => toSecs(`2027-01-02T${clock}Z`);
 const describe = ({ headline, caveats }) => [headline, ...caveats].join(" ");
-const findSection = (html, name) => html.match(new RegExp(`<section[^>]*aria-label="${name}".*?</section>`, "s"))?.[0] ?? "";
-const listCounts = (html) => [...html.matchAll(/data-broker="[^"]+">(\d+)/g)].map(([, count]) => Number(count));
+const listRegions = (html) => [...html.matchAll(/<section[^>]* aria-label="(Key chart|Leadership per broker|Leads|Running note)"/g)].map(([, name]) => name);
+const listCounts = (room) => Object.values(readLeadership(room).brokers).map(({ led }) => Number(led));
 
 /** Reads the pages of one incident. */
 function watch(replay, slug) {
@@ -29,7 +29,7 @@ function watch(replay, slug) {
     load,
     loadLeadership: () => loadAnalysis(replay.server.ada, slug, "leadership"),
     call: (path, body) => replay.api.call(`/incidents/${slug}${path}`, body),
-    loadWall: async () => (await load("wall-screen?")).view.html,
+    loadRoom: () => loadRoom(replay.server.ada, slug),
     async readAt(time, analysis = "leadership") {
       await replay.playUntil(time);
       return until(`the reading of ${toTime(time)}`, async () => {
@@ -55,7 +55,7 @@ test("four recorded faults", async (context) => {
     const reading = await disk.readAt(at("17:56:33"));
     assert.match(reading.headline, /^events-broker-1 has an offline log directory/);
     assert.doesNotMatch(describe(reading), /election/);
-    assert.deepEqual(listCounts(await disk.loadWall()), [10, 4, 12]);
+    assert.deepEqual(listCounts(await disk.loadRoom()), [10, 4, 12]);
   });
 
   await context.test("slow requests in the last sample are not denied", async () => {
@@ -67,13 +67,13 @@ test("four recorded faults", async (context) => {
 
   await context.test("a repaired cluster is even, and its running broker is not starting", async () => {
     assert.match((await disk.readAt(at("18:01:40"))).headline, /has been even since.* 9 of 27/);
-    assert.doesNotMatch(await disk.loadWall(), /Starting/);
+    assert.doesNotMatch(JSON.stringify(await disk.loadRoom()), /Starting/);
   });
 
   await context.test("resolving stores the leadership up to that time", async () => {
     await replay.server.ada.send("change-state", { slug: disk.slug, state: "resolved", why: "" });
     await waitForIdle(replay.server);
-    assert.deepEqual(listCounts(await disk.loadWall()), [9, 9, 9]);
+    assert.deepEqual(listCounts(await disk.loadRoom()), [9, 9, 9]);
     const { times, page } = (await disk.loadLeadership()).dashboard;
     assert.match(page.said, /is even/);
     assert.ok(times[0] < at("17:55:40") * 1e6 && times.at(-1) > at("18:01:00") * 1e6);
@@ -93,17 +93,16 @@ test("four recorded faults", async (context) => {
     assert.match((await quota.call("/analyses/request-path")).summary, /^A quota delays Produce .* 19 s on 3 of 3 brokers/);
   });
 
-  await context.test("steady leadership leaves its room to the metric, and a note leaves the leads", async () => {
+  await context.test("the metric stands above steady leadership, and a note leaves the leads", async () => {
     await quota.readAt(at("18:22:12"));
     await replay.server.ada.send("write-paragraph", { slug: quota.slug, text: "I am looking." });
-    const wall = await quota.loadWall();
-    assert.match(readLeadership(wall).headline, /even.* 9 of 27/);
-    assert.deepEqual(["Partitions led", "Key chart"].map((name) => findSection(wall, name).includes("<svg")), [false, true]);
-    assert.match(findSection(wall, "Status"), /1\smin ago/);
-    assert.ok(findSection(wall, "Leads") && findSection(wall, "Running note"));
-    const overview = await (await replay.server.ada.get(`/i/${quota.slug}`)).text();
-    const cards = [...overview.matchAll(/<section[^>]* aria-label="(Alert|Leads|Leadership per broker)"/g)].map(([, name]) => name);
-    assert.deepEqual(cards, ["Alert", "Leads", "Leadership per broker"]);
+    const room = await quota.loadRoom();
+    assert.match(readLeadership(room).headline, /even.* 9 of 27/);
+    for (const row of ["axis-metric", "axis-lanes"]) assert.match(listParts(room.axis, row)[0], /<svg/, row);
+    const [overview, wall] = await Promise.all(["", "/wall"].map(async (path) => (await replay.server.ada.get(`/i/${quota.slug}${path}`)).text()));
+    assert.deepEqual(listRegions(overview), ["Key chart", "Leadership per broker", "Leads"]);
+    assert.deepEqual(listRegions(wall), ["Key chart", "Leadership per broker", "Leads", "Running note"]);
+    assert.match(readParts(wall, "note-latest"), /I am looking\./);
   });
 
   await context.test("an election is advised only once the controller is back", async () => {
@@ -132,11 +131,11 @@ test("six days of leadership", async (context) => {
   }
   const incident = await openIncident(await startReplay(context, store.url, now), now - 6 * DAY);
   await incident.readAt(now);
-  const { headline, drawing, brokers: rows } = readLeadership(await incident.loadWall());
+  const { headline, lanes, brokers: rows } = readLeadership(await incident.loadRoom());
 
   await context.test("a dead broker is named first", () => assert.match(headline, /^kafka-4 has been missing since 31 Dec/));
 
-  await context.test("a dead broker is drawn", () => assert.match(drawing, /kafka-4/));
+  await context.test("a dead broker is drawn", () => assert.match(lanes, /kafka-4/));
 
   await context.test("every skew of ten minutes is known", () => {
     const [, listed, more] = rows["kafka-2"].remarks.match(/^Over (.*?), and (\d+) more times/);

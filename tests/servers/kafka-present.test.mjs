@@ -10,10 +10,9 @@ import { toTime } from "../support/alerts.mjs";
 import { confirmRedaction } from "../support/forms.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
-import { readLeadership } from "../support/wall.mjs";
+import { loadRoom, readLeadership, readParts, toText } from "../support/room.mjs";
 
 const at = (clock) => toSecs(`2027-01-01T${clock}Z`);
-const toText = (html) => html.replace(/<[^>]+>/g, " ").replace(/\s+/g, " ");
 const describe = ({ headline, caveats }) => [headline, ...caveats].join(" ");
 
 test("a Kafka incident follows the present without any setup", async (context) => {
@@ -26,8 +25,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     title: "Kafka refuses writes", severity: "2", onset: toTime(at("07:00:05")), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
   });
   const load = async (path, viewer = ada) => (await viewer.get(`/rpc/${path}&slug=${slug}`)).json();
-  const loadCard = async () => toText((await load("overview-leaders?")).html);
-  const loadBrokers = async () => readLeadership((await load("overview-leaders?")).html).brokers;
+  const loadBrokers = async () => readLeadership(await loadRoom(ada, slug)).brokers;
   const loadCounts = async () => Object.values(await loadBrokers()).map(({ led }) => led);
   const loadPage = (analysis, moment = "Now", viewer = ada) => load(`kafka-reading?analysis=${analysis}&moment=${moment}`, viewer);
   const loadWorst = (analysis) => until("the worst moment", async () => (await loadPage(analysis, "Worst")).reading);
@@ -46,7 +44,10 @@ test("a Kafka incident follows the present without any setup", async (context) =
     const reading = await readAt("07:02:00");
     assert.equal(reading.headline, "kafka-2 has been missing since 07:00. The other brokers lead 42 partitions, up from 28.");
     assert.doesNotMatch(describe(reading), /election|skew|even share/);
-    assert.match(await loadCard(), /Live .* kafka-2 has been missing since 07:00/);
+    const room = await loadRoom(ada, slug);
+    assert.match(readLeadership(room).headline, /^kafka-2 has been missing since 07:00/);
+    assert.doesNotMatch(readLeadership(room).headline, /As of/);
+    assert.match(readParts(room.axis, "axis-ticks"), / Now$/);
     assert.deepEqual(await loadCounts(), ["20", "Not reporting", "22"]);
   });
 
@@ -112,8 +113,11 @@ test("a Kafka incident follows the present without any setup", async (context) =
     await readAt("07:27:00");
     relay.isBroken = true;
     await replay.playUntil(at("07:27:20"));
-    const card = await until("the failure", () => loadCard().then((text) => text.includes("metrics could not be read") && text));
-    assert.match(card, /^ As of 1 Jan 07:27 .* kafka-1 14 /);
+    const room = await until("the failure", () => loadRoom(ada, slug).then((found) => readParts(found.axis, "axis-leadership").includes("metrics could not be read") && found));
+    const { headline, brokers } = readLeadership(room);
+    assert.match(headline, /As of 1 Jan 07:27$/);
+    assert.equal(brokers["kafka-1"].led, "14");
+    assert.doesNotMatch(readParts(room.axis, "axis-ticks"), /Now/);
   });
 
   await context.test("a redacted broker ends the live figures, and the page says why", async () => {
@@ -124,7 +128,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
   });
 
   await context.test("an earlier time and a resolved incident are not followed", async () => {
-    assert.equal((await load(`overview-leaders?at=${at("07:20:00") * 1e6}`)).is_followed, false);
+    assert.equal((await load(`room?at=${at("07:20:00") * 1e6}`)).follows_kafka, false);
     await ada.send("change-state", { slug, state: "resolved", why: "" });
     assert.equal(await loadPage("leadership"), null);
   });

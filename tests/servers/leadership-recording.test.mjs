@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { iso, openIncident, startInquest } from "../browser/leadership.mjs";
 import { RECORDING, serveRecording } from "../browser/prometheus.mjs";
+import { readLeadership } from "../support/room.mjs";
 
 const secs = (clock) => Date.parse(`2026-12-24T${clock}Z`) / 1000;
 const time = (clock) => iso(secs(clock));
@@ -93,7 +94,7 @@ test("leadership on the Kafka recording", async (context) => {
     await take({ to: time("23:39:00") });
     async function listCharts(parameters) {
       const { view } = await (await server.ada.get(`/rpc/overview-screen?slug=${slug}${parameters}`)).json();
-      assert.match(view.leaders.html, /broker-24/);
+      assert.match(readLeadership(view.room).lanes, /broker-24/);
       return view.dashboard.charts.cards.map(({ links }) => links.pin.evidence);
     }
     assert.deepEqual([await listCharts(""), await listCharts("&only_shown=true")], [["E-1"], []]);

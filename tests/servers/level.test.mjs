@@ -6,6 +6,7 @@ import { until } from "../browser/desk.mjs";
 import { toTime } from "../support/alerts.mjs";
 import { ACTION, HOUR, MINUTE } from "../support/episode-cases.mjs";
 import { assertNear, RENEWAL_SECS, startReplay } from "../support/replay.mjs";
+import { loadRoom } from "../support/room.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 
 /** Each stall lasts half an hour, and ends so many hours from the action. The chart shows only the third. */
@@ -21,7 +22,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   const { ada } = replay.server;
   const slug = await ada.send("start-incident", { title: "Slow mail", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" });
   const call = (path, body) => replay.api.call(`/incidents/${slug}${path}`, body);
-  const loadScreen = async () => (await ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const loadScreen = () => loadRoom(ada, slug);
   const { id: evidence } = await ada.run(slug, { stream: "metrics", language: "promql", text: "wait_seconds # of all jobs", from: "now-2h", to: "now", step: "60" });
   async function setLevel(level) {
     const { hint } = await ada.send("set-level", { slug, evidence, name: "Wait", side: "above", level });

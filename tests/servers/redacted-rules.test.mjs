@@ -6,6 +6,7 @@ import { serveSamples } from "../browser/prometheus.mjs";
 import { confirmRedaction } from "../support/forms.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { listNotifications, listStatuses, saysRecovered, startReplay, toSecs } from "../support/replay.mjs";
+import { loadRoom, readNow } from "../support/room.mjs";
 
 const NAME = "quillfeather";
 const FAULT = toSecs("2026-12-02T12:00:00Z");
@@ -39,7 +40,7 @@ for (const { expr, labels } of RULES) {
     const during = await incident.read();
     assert.match(during.now, /^No current value.*redacted/);
     assert.deepEqual([listStatuses(during), saysRecovered(during), during.rules[0].episodes], [["firing"], false, before.episodes]);
-    assert.match(await (await replay.server.ben.get(`/rpc/wall-screen?slug=${incident.slug()}`)).text(), /a redacted rule/);
+    assert.match(readNow(await loadRoom(replay.server.ben, incident.slug())), /No current value.*redacted.*Firing since/);
 
     await replay.playUntil(FAULT + 960);
     assert.deepEqual(listStatuses(await incident.read()), ["clear"]);

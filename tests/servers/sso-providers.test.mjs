@@ -17,6 +17,7 @@ import { createClock } from "../support/clock.mjs";
 import { measureAction } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startRelay } from "../support/relay.mjs";
+import { loadRoom } from "../support/room.mjs";
 import { startService } from "./service.mjs";
 
 const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -143,9 +144,9 @@ test("Inquest stores no result of a restricted source until somebody with access
   const sender = restClient(site.address, createToken(site.data, "Staff alerts", { user: "Cleo" }));
   const { incident: slug } = await sender.call("/webhooks/alertmanager", buildGroup("Backlog", { started, base: metrics.url }));
   await site.waitForEnd(slug);
-  const look = async (viewer) => (await viewer.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const look = (viewer) => loadRoom(viewer, slug);
   const readOffer = async (viewer) => (await look(viewer)).scan;
-  await until("the live value", async () => (await look(insider)).now.includes("now-value"));
+  await until("the live value", async () => (await look(insider)).axis.includes("now-value"));
   assert.deepEqual(await site.listRuns(slug), []);
   assert.match((await site.loadAlert(slug)).skipped.join(" "), /metrics was not scanned: only somebody with access/);
   assert.deepEqual([await readOffer(insider), await readOffer(site.ben)], ["Scan metrics for all readers", "Scan again"]);
@@ -291,7 +292,7 @@ test("an onset that an outsider enters does not stretch the chart of a restricte
 
 test("the drawing of an alert that viewers share shows its current value only to the source's groups", async (context) => {
   const { site, member, slug } = await openRestrictedIncident(context);
-  const look = async (cookie) => (await (await fetch(`${site.address}/rpc/overview-first-screen?slug=${slug}`, { headers: { cookie } })).json()).now;
+  const look = async (cookie) => (await loadRoom(desk(site.address, cookie), slug)).axis;
 
   await until("the value", async () => (await look(member)).includes("now-value"));
   const withheld = await look(site.ben.cookie);

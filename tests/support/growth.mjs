@@ -115,6 +115,6 @@ export async function measureFlapping(context, count) {
   const lastBytes = await measureFlap(spells[count - 1]);
   // The first session has expired meanwhile.
   const viewer = await signIn(replay.server.address, "Ada", replay.server.password);
-  const wall = await viewer.get(`/rpc/wall-screen?slug=${incident.slug()}`);
+  const wall = await viewer.get(`/rpc/room?slug=${incident.slug()}`);
   return { secondBytes, lastBytes, wallBytes: (await wall.arrayBuffer()).byteLength };
 }

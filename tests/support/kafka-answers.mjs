@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { openFromAlert } from "../browser/recordings.mjs";
 import { sample } from "../browser/stub.mjs";
+import { loadRoom } from "./room.mjs";
 
 export const at = (clock) => `2027-01-01T${clock}Z`;
 
@@ -43,7 +44,7 @@ export async function checkFirstScreen(server, { titles, playbook }) {
   assert.match(leads.summary, titles[0]);
   assert.doesNotMatch(JSON.stringify(changed), /Setting /);
 
-  const { leads: html } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
+  const { leads: html } = await loadRoom(server.ada, server.slug);
   for (const { page } of own) assert.ok(html.includes(`href="/i/${server.slug}/${page.replaceAll("&", "&amp;")}"`), page);
   assert.doesNotMatch(html + leads.caution, /within noise|before the last outage|analyses are incomplete/);
   return { lines, text: html.replaceAll(/<[^>]+>/g, "") };

@@ -6,6 +6,7 @@ import { startRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "./agents.mjs";
 import { describeSource, startChat, toTime } from "./alerts.mjs";
 import { createClock } from "./clock.mjs";
+import { loadRoom } from "./room.mjs";
 
 /** A reading is renewed once it is older than 15 seconds. */
 export const RENEWAL_SECS = 16;
@@ -79,7 +80,7 @@ export async function startReplay(context, address, start, keys = "", sourceKeys
       slug: () => slug,
       loadEffect,
       listMessages,
-      loadFirstScreen: async () => (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json(),
+      loadFirstScreen: () => loadRoom(server.ada, slug),
       hear: (pattern) => until(`the message ${pattern} about ${slug}`, () => listMessages().find((text) => pattern.test(text)), WAIT_MS),
       measure: (action) => call(`/actions/${action}/measurement`, {}).then(() => loadEffect(action)),
       /** The briefing's alert. A reading that a jump of the clock has overtaken is renewed only if the clock moves again. */

@@ -250,8 +250,8 @@ const opened = await page.evaluate(async () => {
     return took;
   };
   for (let round = 0; round < 20; round += 1) {
-    await follow("Overview", ".key-entries", ".key-entries");
-    millis.push(await follow("Timeline", ".timeline svg", ".entries"));
+    await follow("Overview", ".overview-axis", ".overview-axis");
+    millis.push(await follow("Timeline", ".timeline .axis-mark", ".entries"));
   }
   return millis;
 });

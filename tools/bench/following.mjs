@@ -24,7 +24,7 @@ const VIEWERS = 5;
 /** Each incident has one rule for each limit. There are more than three, so that a query for each rule would miss the goal. */
 const RULE_LIMITS = [0.05, 0.1, 0.2, 0.3];
 const READING_SECS = 15;
-/** The intervals of alert.rs and related.rs in app/src/features/overview. */
+/** The intervals of follow.rs and related.rs in app/src/features/overview. */
 const ALERT_POLL_MS = 5_000;
 const RELATED_POLL_MS = 10_000;
 /** A minute then has 600 writes, which is enough for a p99. */
@@ -67,7 +67,8 @@ async function load(site, path) {
 
 /** @type {(site: Site, slug: string) => Promise<boolean>} */
 async function showsPresent(site, slug) {
-  return JSON.parse(await load(site, `/rpc/overview-first-screen?slug=${slug}`)).now.includes("now-value");
+  // The worst value of the stored chart has the same class, but is a paragraph.
+  return JSON.parse(await load(site, `/rpc/room?slug=${slug}`)).axis.includes('<dd class="now-value">');
 }
 
 /**

@@ -20,10 +20,11 @@ const BROKERS = 100;
 const PARTITIONS = 200_000;
 const SCRAPE_SECS = 15;
 const READING_SECS = 15;
-const WALL_POLL_MS = 3_000;
+const WALL_POLL_MS = 2_000;
 const HISTORY_SECS = 3_600;
 /** The servers start within this time, and the wall then sees several readings before the election. */
 const ELECTION_DELAY_SECS = 60;
+const ZOOMED_SECS = 1_800;
 const AFTERMATH_SECS = 120;
 /** Only the headline of a skew that still lasts says this. */
 const SKEW = "leads no partitions";
@@ -61,7 +62,7 @@ async function watchElection({ ada }, requests, election, report) {
   const slug = await ada.send("start-incident", {
     title: "Kafka is skewed", severity: "2", onset: "now-40m", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
   });
-  const shows = async (/** @type {string} */ text) => (await (await ada.get(`/rpc/wall-screen?slug=${slug}`)).text()).includes(text);
+  const shows = async (/** @type {string} */ text) => (await (await ada.get(`/rpc/room?slug=${slug}`)).text()).includes(text);
   // The health check of the source is sent whether or not an incident is followed.
   const countQueries = () => requests.filter(({ query }) => query?.includes("kafka")).length;
   requests.length = 0;
@@ -70,11 +71,12 @@ async function watchElection({ ada }, requests, election, report) {
   report("the first reading, with its history", performance.now() - start, "ms", GOALS.leadershipReadingMs);
   report("its responses", requests.reduce((sum, { bytes }) => sum + bytes, 0) / 1000, "kB", GOALS.leadershipReadingKb);
 
-  // The card shares the wall's reading, but nobody has had it drawn yet.
+  // The Timeline page shares the wall's reading, but nobody has had this range drawn yet.
+  const range = `params[from]=${(election - ZOOMED_SECS) * 1e6}&params[to]=${election * 1e6}`;
   const drawingStart = performance.now();
-  const card = await (await ada.get(`/rpc/overview-leaders?slug=${slug}`)).text();
-  assert.ok(card.includes("leadership-drawing"), "the card has no chart");
-  report("drawing the overview's card in all its widths", performance.now() - drawingStart, "ms", GOALS.leadershipDrawingMs);
+  const { rows } = await (await ada.get(`/rpc/timeline-series?slug=${slug}&${range}`)).json();
+  assert.match(rows, /class="axis-lanes".*<svg/s, "the axis has no lanes");
+  report("drawing the lanes of the time axis", performance.now() - drawingStart, "ms", GOALS.leadershipDrawingMs);
 
   const measureDelay = () => Date.now() / 1000 - election;
   while (measureDelay() < AFTERMATH_SECS && (await shows(SKEW))) await setTimeout(WALL_POLL_MS);

@@ -83,7 +83,7 @@ export const TUTORIAL = {
     await note.getByRole("textbox", { name: "New note" }).scrollIntoViewIfNeeded();
     await you.takePicture("retraction", note, note.getByRole("article").filter({ hasText: "We could roll" }));
     await you.open("Wall display");
-    await you.see("has been blocked");
+    await you.see("has been blocked", you.page.locator(".wall-display").getByRole("region", { name: "Leadership per broker" }));
     await you.takePicture("wall", you.main);
     await you.page.keyboard.press("Escape");
   },
@@ -96,9 +96,10 @@ export const TUTORIAL = {
 
   async "Fix it"(you, clock) {
     await carryOut(you, clock, "Stop the replication job", "Recovered");
-    const alert = you.main.getByRole("region", { name: "Alert", exact: true });
-    await you.see("Record recovery", alert);
-    await you.takePicture("measured-fix", alert);
+    const timeline = you.main.getByRole("region", { name: "Timeline", exact: true });
+    await you.see("Record recovery", timeline);
+    await you.see("Recovered", timeline.getByRole("region", { name: "Last action" }));
+    await you.takePicture("measured-fix", timeline);
   },
 
   async "Export the post-mortem"(you) {
@@ -144,11 +145,13 @@ async function runQuery(you, query) {
  */
 export async function carryOut(you, clock, action, verdict) {
   const decisions = you.main.getByRole("region", { name: "Decisions" });
-  await you.see(action, decisions);
-  await you.click("Approve", decisions.getByRole("listitem").filter({ hasText: action }));
+  const actions = you.main.getByRole("tabpanel", { name: "Actions" });
+  // Only the oldest proposal stands above the note, and the open tab has the others.
+  const proposals = decisions.or(actions);
+  await you.see(action, proposals);
+  await you.click("Approve", proposals.getByRole("listitem").filter({ hasText: action }));
   await you.submit("Save decision");
   await you.click("Actions", you.main.getByRole("tablist"));
-  const actions = you.main.getByRole("tabpanel", { name: "Actions" });
   await Promise.all([you.page.waitForResponse(/rpc\/record-action$/), you.click("Mark done", actions)]);
   await clock.skipMeasuring();
   await you.see(verdict, actions);

@@ -93,7 +93,7 @@ test("both servers answer alike whatever Inquest asks in a drill", async (contex
     for (const analysis of ["leadership", "consumer_groups"]) {
       await until(`a reading of ${analysis}`, async () => (await load(`/rpc/kafka-reading?slug=${slug}&analysis=${analysis}`))?.reading);
     }
-    await load(`/rpc/wall-screen?slug=${slug}`);
+    await load(`/rpc/room?slug=${slug}`);
   });
 
   await step("the queries of the Kafka pages", async () => {
