@@ -11,6 +11,7 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{self, empty_state};
 use crate::ui::time::short_time;
+use ledger::id::ActionId;
 use ledger::rules::action_status::{ActionStatus, OutcomeCaveat};
 use leptos::prelude::*;
 use views::action_summary::ActionSummary;
@@ -32,6 +33,13 @@ pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
         let outcome = render_outcome(&row);
         let by = if row.status.is_done() { row.by.clone() } else { format!("Added by {}", row.by) };
         let at = row.at;
+        let is_proposed = row.status == ActionStatus::Proposed;
+        let decision = move || {
+            page.filter(|page| is_proposed && page.can_decide())?;
+            let buttons =
+                [render_decision(id, "Approve", true), render_decision(id, "Decline", false)];
+            Some(view! { <div class="cluster">{buttons}</div> })
+        };
         let menu = move || {
             page.filter(|page| page.can_write()).map(|page| render_menu(&row, page.can_decide()))
         };
@@ -44,7 +52,7 @@ pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
                     <p class="cluster meta">
                         {outcome} {render_assignee(id)} <span>{by} " · " {short_time(at)}</span>
                     </p>
-                    {render_action_controls(id)}
+                    {render_action_controls(id)} {decision}
                 </div>
                 {menu}
             </li>
@@ -56,6 +64,12 @@ pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
 #[component]
 pub(crate) fn ActionButtons() -> impl IntoView {
     dialog_button("Add action", "button", "new-action", &[])
+}
+
+/// Opens the dialog in which the coordinator decides, with that choice made.
+pub(crate) fn render_decision(id: ActionId, text: &'static str, approves: bool) -> AnyView {
+    let (id, approves) = (id.to_string(), approves.to_string());
+    dialog_button(text, "button", "decide-action", &[("item", &id), ("approve", &approves)])
 }
 
 fn render_badge(status: ActionStatus, text: &str) -> AnyView {

@@ -1,9 +1,9 @@
 //! The proposed actions that await a decision, and approved ones whose basis no longer holds.
 
 use crate::features::actions::controls::render_assignee;
+use crate::features::actions::summary::render_decision;
 use crate::ui::cautions::{PageCautions, render_retraction_flag};
 use crate::ui::chip::id_chip;
-use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::retraction::render_reaffirm_link;
 use crate::ui::markdown::render_one_line;
@@ -41,22 +41,19 @@ pub(super) fn render_decisions(
 
 /// The buttons open a dialog, which adds the command and the assignee.
 fn render_row(action: &ActionSummary, cautions: PageCautions, can_decide: bool) -> AnyView {
-    let id = action.id.to_string();
     let text = render_one_line(action.text.0.clone(), usize::MAX);
-    let button = |text, approve| {
-        dialog_button(text, "button", "decide-action", &[("item", &id), ("approve", approve)])
-    };
+    let button = |text, approves| render_decision(action.id, text, approves);
     let is_approved = action.status == ActionStatus::Approved;
     let mut buttons = Vec::new();
     if can_decide {
         if !is_approved {
-            buttons.push(button("Approve", "true"));
+            buttons.push(button("Approve", true));
         } else if cautions.find_pending(action.id).is_some_and(|pending| pending.can_reaffirm) {
             buttons.push(render_reaffirm_link(&[action.id.into()], "button"));
         } else {
-            buttons.push(button("Approve again", "true"));
+            buttons.push(button("Approve again", true));
         }
-        buttons.push(button("Decline", "false"));
+        buttons.push(button("Decline", false));
     }
     view! {
         <li>

@@ -11,9 +11,11 @@ pub(crate) use changes::find_change;
 use super::lanes::ShownLanes;
 use super::present::draw_warning;
 use super::two_facts::draw_headline;
+use crate::format::state_word;
 use crate::markup::html::{Html, html};
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
+use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::shows_kafka_views;
@@ -103,6 +105,19 @@ impl<'a> Series<'a> {
     pub fn find_present_time(&self) -> Option<Micros> {
         let counted = self.leaders.filter(|leaders| leaders.is_live).map(|leaders| leaders.at);
         self.present.map(|present| present.read_at).max(counted)
+    }
+
+    /// The state that the incident has reached since `at`, unless it is still being investigated.
+    fn find_later_state(&self, at: Micros) -> Option<IncidentState> {
+        let incident = self.state.incident.as_ref().filter(|incident| at < incident.state_since)?;
+        Some(incident.state).filter(|reached| *reached != IncidentState::Investigating)
+    }
+
+    /// Dates a figure that is not current, as in `As of 2 Sep 07:09, before it was mitigated`.
+    fn date_figure(&self, at: Micros) -> String {
+        let later = self.find_later_state(at);
+        let remark = later.map(|later| format!(", before it was {}", state_word(later)));
+        format!("As of {}{}", at.short(), remark.unwrap_or_default())
     }
 
     /// What qualifies the whole axis.

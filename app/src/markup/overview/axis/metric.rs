@@ -94,9 +94,12 @@ impl Series<'_> {
             MetricSource::Alert(chart) => {
                 (&chart.title, chart.evidence, self.draw_alert_name(), self.draw_alert_now(chart))
             }
-            MetricSource::Card(card) => {
-                (&card.title, Some(card.links.pin.evidence), Html::default(), draw_card_now(card))
-            }
+            MetricSource::Card(card) => (
+                &card.title,
+                Some(card.links.pin.evidence),
+                Html::default(),
+                self.draw_card_now(card),
+            ),
         };
         let drawn = backend.reports.draw_metric(self.build_metric()?, window, title).await;
         let page = evidence.map(|id| format!("/i/{}/{id}", self.slug));
@@ -145,15 +148,15 @@ impl Series<'_> {
             (draw_facts(self.state, self.present, &self.lanes))
         }
     }
-}
 
-fn draw_card_now(card: &ChartCard) -> Html {
-    html! {
-        p class="now-value" {
-            span class="figure" { (card.figure) } " " (card.detail) " "
-            @if let Some(at) = card.as_of { span class="meta" { "As of " (at.short()) } }
+    fn draw_card_now(&self, card: &ChartCard) -> Html {
+        html! {
+            p class="now-value" {
+                span class="figure" { (card.figure) } " " (card.detail) " "
+                @if let Some(at) = card.as_of { span class="meta" { (self.date_figure(at)) } }
+            }
+            @if let Some(warning) = &card.warning { (draw_warning(warning)) }
         }
-        @if let Some(warning) = &card.warning { (draw_warning(warning)) }
     }
 }
 
