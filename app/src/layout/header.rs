@@ -128,7 +128,8 @@ pub(crate) fn status_badge(page: PageContext) -> AnyView {
         Some(_) => ("badge neutral", "closed"),
         None => (state_class(header.state), state_word(header.state)),
     });
-    badge_menu("Status", class, capitalize(text), status_items(page))
+    let items = if page.header.read().read_only { Vec::new() } else { status_items(page) };
+    badge_menu("Status", class, capitalize(text), items)
 }
 
 fn badge_menu(label: &str, class: &'static str, text: String, items: Vec<MenuItem>) -> AnyView {

@@ -21,6 +21,8 @@ pub struct Room {
     pub(crate) table: Html,
     /// The result that its first row draws.
     pub(crate) chart: Option<EvidenceId>,
+    /// Whether that result is the alert's own, which has no menu.
+    pub(crate) has_alert_chart: bool,
     pub(crate) has_rules: bool,
     pub(crate) has_leaders: bool,
     pub(crate) has_onset: bool,

@@ -287,7 +287,7 @@ fn tell_reversal(reversal: Reversal) -> FeedEntry {
     };
     let (anchor, review) = (reversal.anchor(), reversal.offer_review());
     let news = News {
-        is_struck: reversal.retraction.is_some(),
+        is_struck: reversal.status != HypothesisStatus::TriggerOnly,
         reason: reversal.why,
         sources: reversal.refuted_by,
         review,

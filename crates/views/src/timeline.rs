@@ -161,7 +161,14 @@ pub fn choose_window(
     let own = resolve_window(items, params, onset(state));
     match (params.from, params.to) {
         (None, None) => {
-            let window = own.into_iter().chain(series).reduce(join_windows);
+            let mut window = own.into_iter().chain(series).reduce(join_windows);
+            // The margin after the last item must not reach beyond the present, where the series end.
+            let last = items.iter().map(|item| item.on(params.axis).1).max();
+            if let Some((window, series)) = window.as_mut().zip(series)
+                && last.is_some_and(|last| last <= series.end)
+            {
+                window.end = series.end;
+            }
             // While the incident lasts, the axis also reaches the newest hypothesis.
             let raised = state.hypotheses.values().map(|hypothesis| hypothesis.noted.at).max();
             let latest = raised.filter(|_| !state.is_over() || window.is_none());

@@ -38,12 +38,15 @@ pub(crate) fn render_axis(
             <header class="card-header">
                 {render_title(page, "Timeline", "timeline")}
                 {progress}
-                <div class="cluster push alert-offers">{render_controls(page, room)} {chart_menu}</div>
+                <div class="cluster push alert-offers">
+                    {render_controls(page, room)}
+                    <div hidden=check(room, |room| room.has_alert_chart)>{chart_menu}</div>
+                </div>
             </header>
-            <div class="card-body">
+            <div class="card-body axis-host">
                 {move || is_late.get().then(|| notice(Tone::Warning, LATE))}
                 <div class="alert-history" inner_html=select(room, |room| room.history.as_str())></div>
-                {render_redrawn("axis-host", select(room, |room| room.axis.as_str()))}
+                {render_redrawn("axis-parts", select(room, |room| room.axis.as_str()))}
                 <div class="alert-previous" inner_html=previous></div>
                 {render_values(select(room, |room| room.table.as_str()))}
                 {render_record_form(page)}

@@ -14,6 +14,9 @@ const SCALE_STEP: f64 = 0.93;
 /// Smaller type could not be read even from nearby.
 const MIN_SCALE: f64 = 0.5;
 
+/// The axis has the changes, so the wall leaves their group out.
+const LEAD_ROWS: &str = ".order-part:not([data-group=changes]) .answer, .svc";
+
 /// A card that can lose rows, and those rows, as selectors.
 struct List {
     card: &'static str,
@@ -24,7 +27,7 @@ struct List {
 
 const LISTS: [List; 3] = [
     List { card: ".overview-hypotheses", rows: "li", least: 1 },
-    List { card: ".overview-leads", rows: ".answer, .svc", least: 3 },
+    List { card: ".overview-leads", rows: LEAD_ROWS, least: 2 },
     List { card: ".note", rows: ".note-entry", least: MIN_NOTE_ENTRIES },
 ];
 

@@ -51,6 +51,7 @@ pub(crate) async fn draw_room(backend: &Services, mut series: Series<'_>) -> Dra
         history: history.heading,
         axis: history.plot + series.draw_state(),
         chart: series.find_evidence(),
+        has_alert_chart: series.find_alert_chart().is_some(),
         has_rules: !series.lanes.list_in_order(state).is_empty(),
         has_leaders: series.leaders.is_some(),
         current_until: series.find_present_time().map(|at| at.plus_secs(CURRENT_SECS)),

@@ -171,7 +171,7 @@ impl AxisLanes {
         let Some(option) = &self.option else { return Html::default() };
         let [from, to] = [self.window.start, self.window.end].map(|at| locate(axis, at));
         format_html!(
-            "<svg width=\"100%\" height=\"{height}\" overflow=\"hidden\">\
+            "<svg class=\"cropped\" width=\"100%\" height=\"{height}\" overflow=\"hidden\">\
              <svg x=\"{from:.2}%\" width=\"{:.2}%\" height=\"{height}\">{}</svg></svg>",
             to - from,
             stretch_drawing(option, drawing),

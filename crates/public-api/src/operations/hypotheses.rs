@@ -72,7 +72,7 @@ struct NewTest {
     refuted_if: String,
     /// The stream that looks for it. Default: your stream.
     stream: Option<String>,
-    /// Or a person, by name.
+    /// Or a person.
     assignee: Option<String>,
     /// The window's start.
     from: Option<String>,

@@ -77,10 +77,10 @@ impl Recipient {
 struct AskQuestion {
     /// The stream that should answer.
     stream: Option<String>,
-    /// Or a person, by name.
+    /// Or a person.
     assignee: Option<String>,
     text: String,
-    /// The window's start: RFC 3339, or e.g. `now-3h`.
+    /// The start: RFC 3339, or e.g. `now-3h`.
     from: Option<String>,
     /// Default: now.
     to: Option<String>,
@@ -109,7 +109,7 @@ struct AnswerQuestion {
     /// Such as Q-1.
     #[schema(value_type = String)]
     id: QuestionId,
-    /// The answer. With `cannot_tell`: what you checked and what you would need.
+    /// With `cannot_tell`: what you checked and would need.
     text: String,
     /// Evidence IDs. Optional with `cannot_tell`, or for a person.
     #[serde(default, deserialize_with = "deserialize_evidence")]

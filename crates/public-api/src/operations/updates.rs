@@ -41,7 +41,7 @@ struct UpdateItem {
     /// Such as F-2.
     #[schema(value_type = String)]
     id: AnyId,
-    /// A short title for any item.
+    /// For any item.
     title: Option<String>,
     /// The whole new text of a finding, hypothesis or timeline entry. People only: of an action.
     text: Option<String>,
@@ -55,16 +55,16 @@ struct UpdateItem {
     /// For a hypothesis: the one that replaces it.
     #[schema(value_type = Option<String>)]
     superseded_by: Option<HypothesisId>,
-    /// For a timeline entry: its correct time or start.
+    /// For a timeline entry: its time or start.
     at: Option<String>,
-    /// For a timeline entry: its correct end.
+    /// For a timeline entry: its end.
     until: Option<String>,
     /// For a timeline entry: the one that it duplicates.
     #[schema(value_type = Option<String>)]
     merge_into: Option<TimelineEntryId>,
     /// For evidence: show its chart on the overview.
     pinned: Option<bool>,
-    /// For an action or question: who does it, or empty for nobody.
+    /// For an action or question. Empty for nobody.
     assignee: Option<String>,
 }
 

@@ -53,6 +53,9 @@ impl RecordedRows<'_> {
     }
 
     pub fn draw_ticks(&self, window: Window) -> Html {
-        draw_ticks(self.state, window, self.present == Some(window.end), self.zone)
+        // An entry may be a few seconds newer than the reading.
+        let is_live =
+            self.present.is_some_and(|at| (at..=at.max(self.state.at)).contains(&window.end));
+        draw_ticks(self.state, window, is_live, self.zone)
     }
 }

@@ -7,7 +7,8 @@ use core_services::requests::ids;
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, EvidenceId};
 use ledger::model::command::{
-    Command, FindingCommand, NewTimelineEntry, QuestionCommand, TeamCommand, TimelineCommand,
+    Command, FindingCommand, NewTimelineEntry, NoteCommand, QuestionCommand, TeamCommand,
+    TimelineCommand,
 };
 use ledger::model::event::{Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::state::State;
@@ -44,6 +45,9 @@ async fn report_drain(ops: &Colleague<'_>, scenario: &Drill) -> Result<(), ApiEr
     let lines = ops.query(BROKER_LOGS, "lucene", "message:shutdown").await?;
     let text = format!("Drained {DRAINED_NODE} for a kernel update");
     ops.note_change(scenario.drained_at(), text, lines).await?;
+    let text =
+        "Support has been told. Nobody changes production without an approval here.".to_owned();
+    ops.execute(Command::Note(NoteCommand::WriteParagraph { text })).await?;
     ops.hand_over(BROKER_LOGS, None).await
 }
 

@@ -25,8 +25,8 @@ pub(super) enum MetricSource {
 }
 
 impl MetricSource {
-    /// Without an alert's chart, it is the last pinned chart that has lines. If nothing is pinned and
-    /// the axis `has_leaders`, those are enough. Otherwise it is the first chart that Inquest chose.
+    /// Without an alert's chart, it is the last pinned chart that has lines, or else that of the level.
+    /// Failing those, it is the first chart that Inquest chose, unless the axis `has_leaders`.
     pub async fn load(
         backend: &Services,
         session: &Session,
@@ -40,12 +40,18 @@ impl MetricSource {
             return Ok(Some(Self::Alert(chart)));
         }
         let has_pins = !state.overview_pins.is_empty();
-        if has_leaders && !has_pins {
+        let level = state.find_level().map(|level| level.choice.evidence);
+        if has_leaders && !has_pins && level.is_none() {
             return Ok(None);
         }
         let cards = backend.reports.draw_chart_cards(session, slug, state).await?.cards;
         let mut lined = cards.into_iter().filter(|card| card.metric.is_some());
-        Ok(if has_pins { lined.next_back() } else { lined.next() }.map(Self::Card))
+        let chosen = if has_pins {
+            lined.next_back()
+        } else {
+            lined.min_by_key(|card| Some(card.links.pin.evidence) != level)
+        };
+        Ok(chosen.map(Self::Card))
     }
 }
 
@@ -103,10 +109,12 @@ impl Series<'_> {
         };
         let drawn = backend.reports.draw_metric(self.build_metric()?, window, title).await;
         let page = evidence.map(|id| format!("/i/{}/{id}", self.slug));
+        // The labels that a title lists in parentheses would fill the column in bold type.
+        let (name, labels) = title.split_at_checked(title.find(" (").unwrap_or(title.len()))?;
         let rows = html! {
             section class="axis-row axis-metric" aria-label="Key chart" {
                 div class="axis-name" {
-                    h3 { a id="axis-metric" href=[page] title=(title) { (title) } } " "
+                    h3 title=(title) { a id="axis-metric" href=[page] { (name) } span { (labels) } } " "
                     p class="meta" { (subject) }
                 }
                 div class="axis-plot" {

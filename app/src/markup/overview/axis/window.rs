@@ -86,7 +86,11 @@ impl Times {
         let newest = known.iter().copied().fold(began, Micros::max);
         let over = self.present.or(last.ended).or(self.resolved).unwrap_or(newest).max(began);
         let margin = ((over.secs() - began.secs()) / MARGIN_PARTS).max(MARGIN_SECS);
-        let end = self.present.unwrap_or(newest.min(over.plus_secs(margin))).max(began);
+        // An entry may be a few seconds newer than the reading.
+        let end = match self.present {
+            Some(present) => present.max(newest),
+            None => newest.min(over.plus_secs(margin)),
+        };
         // The axis does not begin with a stretch in which there is nothing to see.
         let lead_in = began.plus_secs(-margin);
         let is_covered = self.data.is_some_and(|data| data.start < lead_in && lead_in < data.end);
@@ -134,7 +138,8 @@ mod tests {
 
     #[test]
     fn a_live_axis_runs_from_before_the_onset_to_the_present() {
-        let times = Times { present: Some(minute(1_010)), ..build_times(&[(1_005, None)]) };
+        let (present, data) = (Some(minute(1_010)), minutes(0, 1_010));
+        let times = Times { present, data, ..build_times(&[(1_005, None)]) };
         assert_eq!(times.choose_window(), minutes(985, 1_010));
     }
 
