@@ -3,9 +3,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { before, test } from "node:test";
-import { openIncident } from "../support/operator.mjs";
 import { readState } from "./demo.mjs";
-import { desk, until } from "./desk.mjs";
+import { until } from "./desk.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 
@@ -158,7 +157,7 @@ for (const path of [room, `${room}/hypotheses`]) {
     await settled(page);
     const asked = [];
     // Charts and proofs are drawn from stored evidence, which only the server has. The first chart also loads its script.
-    page.on("request", (request) => /\/(chart-cards|overview-leaders|rpc\/steps|hover\.js)/.test(request.url()) || asked.push(request.url()));
+    page.on("request", (request) => /\/(chart-cards|rpc\/room|rpc\/steps|hover\.js)/.test(request.url()) || asked.push(request.url()));
     for (let step = 0; step < 30; step += 1) await page.keyboard.press(step % 10 === 9 ? "PageUp" : "ArrowRight");
     await page.waitForURL(/\?at=/);
     await settled(page);
@@ -166,23 +165,6 @@ for (const path of [room, `${room}/hypotheses`]) {
     assert.deepEqual({ asked, complaints }, { asked: [], complaints: [] });
   });
 }
-
-test("stepping through an incident without Kafka asks for no leadership", async () => {
-  const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
-  const slug = await openIncident(coordinator, "Slow checkout");
-  for (const text of ["Checkout is slow.", "The pool is full.", "The pool is larger now."]) await coordinator.send("write-paragraph", { slug, text });
-  const { context, page, complaints } = await open("demo-coordinator", `/i/${slug}`);
-  await lookBack(page);
-  await settled(page);
-  const asked = [];
-  page.on("request", (request) => request.url().includes("/overview-leaders") && asked.push(request.url()));
-  const [first] = await events(page);
-  for (let step = 0; step < 3; step += 1) await page.keyboard.press("ArrowRight");
-  await until("a later event", async () => (await events(page))[0] > first);
-  await settled(page);
-  await context.close();
-  assert.deepEqual({ asked, complaints }, { asked: [], complaints: [] });
-});
 
 for (const path of [room, `${room}/hypotheses`, `${room}/s/metrics`, `${room}/F-1`, `${room}/Q-4`, `${room}/E-2`, `${room}/M-1`, `${room}/timeline`]) {
   test(`nothing can be written from ${path} as it was`, async () => {

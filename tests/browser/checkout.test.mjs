@@ -115,7 +115,7 @@ async function ruleOutDatabase({ ada, ben }) {
   await card.getByLabel("Question it answers").selectOption("Q-2");
   await card.getByLabel("It rules the hypothesis out").check();
   await recordFinding(card, "Database CPU stayed at 12%.");
-  await ada.getByRole("region", { name: "Hypotheses" }).getByText("1 was ruled out").waitFor();
+  await ada.getByRole("region", { name: "Hypotheses" }).getByRole("listitem").filter({ hasText: /The database is overloaded.*Ruled out/s }).waitFor();
   await openNoteTab(ada, "Running note");
   await chooseFromMenu(ada, "Actions for F-2", "Retract");
   await pickItem(dialog(ada), "F-3");
@@ -125,7 +125,7 @@ async function ruleOutDatabase({ ada, ben }) {
 
 async function rollBack({ ada, cleo }) {
   await updateStatus(ada, { status: "Rolling back." });
-  const screenshot = [...(await cleo.locator(".overview-chart").screenshot())];
+  const screenshot = [...(await cleo.getByRole("region", { name: "Key chart" }).screenshot())];
   await cleo.getByLabel("New note").fill(NOTE);
   await cleo.getByLabel("New note").evaluate((area, bytes) => {
     const clipboardData = new DataTransfer();

@@ -196,6 +196,9 @@ const writes = [
   // The incident has no episodes.
   ["compare-with-episodes", { evidence: "E-2" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["fetch-all-lines", { evidence: "E-2" }, OWNER],
+  ["ask-question", { stream: () => `@${ownerId}`, text: "Is it even?" }, CONTRIBUTORS],
+  // No scan has found a change, which every member can see on the overview.
+  ["record-change", { change: "none" }, MEMBERS.map((status) => (status === 200 ? 422 : status))],
   ["write-paragraph", { text: "Nothing new." }, CONTRIBUTORS],
   ["save-entry", { ...entry, entry: addEntry, text: "Corrected." }, CONTRIBUTORS],
   ["add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "It began." }, CONTRIBUTORS],
@@ -221,6 +224,7 @@ const writes = [
   ["invite", { role: "investigator", hours: "1", "streams[0]": "people" }, COORDINATOR],
   // Nobody of that name takes part: only whoever coordinates gets as far as hearing that.
   ["hand-over-with-streams", { to: "nobody-here" }, COORDINATOR.with(6, 404)],
+  ["hand-over-with-streams", { to: "nobody-here", access_until: () => `${Date.now() + 3_600_000}000` }, COORDINATOR.with(6, 422)],
   ["remove-member-with-streams", { member: async () => (await addAgent()).actor }, COORDINATOR],
   ["set-source-mode", { source: "prometheus", mode: "normal" }, COORDINATOR],
   ["lift-restrictions", { source: "prometheus" }, ADMINS],
@@ -291,6 +295,8 @@ const writes = [
   ["see-question", { question: addQuestion }, OWNER],
   ["take-question", { question: addQuestion }, CONTRIBUTORS],
   ["reassign-question", { question: addQuestion, stream: "people" }, COORDINATOR],
+  ["reassign-question", { question: addQuestion, stream: () => `@${ownerId}` }, OWNER_OR_COORDINATOR],
+  ["answer-question", { question: addQuestion, text: "It is even." }, CONTRIBUTORS],
   ["answer-question", { question: addQuestion, evidence: "E-2", text }, CONTRIBUTORS],
   ["close-question", { question: addQuestion, how: "could_not_look", why }, OWNER_OR_COORDINATOR],
   ["cancel-query", { evidence: startEndlessQuery }, OWNER],
@@ -359,7 +365,7 @@ const writes = [
 const queries = [
   ...["ratings", "brief", "leadership"].map((name) => [name, "", MEMBERS]),
   ["kafka-reading", "analysis=leadership", MEMBERS],
-  ...["chart-cards", "overview-leaders", "kafka-stream"].map((name) => [name, "", MEMBERS]),
+  ...["chart-cards", "room", "kafka-stream"].map((name) => [name, "", MEMBERS]),
   ["source-restriction", "stream=prometheus", MEMBERS],
   ["item", "id=E-2", MEMBERS],
   ["workspace", "stream=people", MEMBERS],
@@ -371,7 +377,7 @@ const queries = [
   ["metrics", "stream=prometheus", OWNER],
   ["tool-form", "stream=prometheus&text=execute_query", OWNER],
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
-  ...["overview-screen", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall-screen", "trigger-choices", "ticket-template"].map((name) => [name, "", MEMBERS]),
+  ...["overview-screen", "overview-alert", "related-incidents", "incident-title", "trigger-choices", "ticket-template"].map((name) => [name, "", MEMBERS]),
   ["scope-lines", "", MEMBERS],
   ["scope-form", "", CONTRIBUTORS],
   ["cause-times", "id=H-1", MEMBERS],
@@ -380,6 +386,7 @@ const queries = [
   ["hypothesis-table", "", MEMBERS],
   ["other-findings", "", MEMBERS],
   ["timeline-view", "", MEMBERS],
+  ["timeline-series", "", MEMBERS],
   ["file-report", "evidence=E-1", MEMBERS],
   ["file-links", "evidence=E-1", MEMBERS],
   ["file-text", "evidence=E-1", MEMBERS],

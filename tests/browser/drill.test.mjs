@@ -7,15 +7,19 @@ import { carryOut } from "../../tools/pictures/tutorial.mjs";
 import { Visitor } from "../../tools/pictures/visitor.mjs";
 import { PATIENCE_MS, startDrillServer } from "../support/drill.mjs";
 import { hydrated } from "./demo.mjs";
+import { openNoteTab } from "./overview.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { chooseFromMenu, failWithPage, replaceQuery, sendQuery } from "./ui.mjs";
 
 const PARTITIONS_PER_MEMBER = "count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) (kafka_consumergroup_members)";
 const RETRACTION = "The writes wait inside broker-a, where follower fetches are slow too.";
+const HYPOTHESES = ["The new release of the publisher sends larger batches.", "The disk of broker-a is slow."];
 const CAUSE = "The replication job runs with one member in each group, and its wide fetches block broker-a.";
+/** What a laptop shows without scrolling, and how many of each at least. */
+const FIRST_SCREEN = [[".summary-texts", 1], [".axis-metric", 1], [".axis-lanes", 1], [".axis-events[aria-label=Changes]", 1], [".overview-leads .answer", 3], ["#note article", 3]];
 
 async function arrive(browser, server) {
-  const { page, complaints } = await openPage(browser);
+  const { page, complaints } = await openPage(browser, { viewport: { width: 1440, height: 900 } });
   page.setDefaultTimeout(PATIENCE_MS);
   await page.goto(server.address);
   await hydrated(page);
@@ -25,7 +29,27 @@ async function arrive(browser, server) {
 async function waitForDrill(you) {
   await you.page.waitForURL("**/i/drill-*");
   await hydrated(you.page);
-  await you.see("Inquest never acts on a real cluster", you.page.locator(".banners"));
+  await you.see("Drill", you.page.locator(".topbar"));
+}
+
+/** Runs in the page. Counts the elements of each selector that can be seen whole without scrolling. */
+function countInView(selectors) {
+  const isInView = (element) => {
+    const { top, bottom, height } = element.getBoundingClientRect();
+    const frame = (element.closest("[role=tabpanel]") ?? document.body).getBoundingClientRect();
+    return height > 0 && top >= Math.max(frame.top, 0) && bottom <= Math.min(frame.bottom, innerHeight) + 1;
+  };
+  scrollTo(0, 0);
+  return selectors.map((selector) => [...document.querySelectorAll(selector)].filter(isInView).length);
+}
+
+async function assertRoomFits({ page }, phase) {
+  await page.getByRole("region", { name: "Leadership per broker" }).waitFor();
+  await openNoteTab(page, "Running note");
+  await page.locator("#note article").first().waitFor();
+  const counts = await page.evaluate(countInView, FIRST_SCREEN.map(([selector]) => selector));
+  if (process.env.INQUEST_PICTURES) await page.screenshot({ path: `${process.env.INQUEST_PICTURES}/drill-${phase}.png` });
+  assert.deepEqual(FIRST_SCREEN.filter(([, least], index) => counts[index] < least), [], `${phase}: ${counts}`);
 }
 
 async function openStream(you, name, search = "") {
@@ -48,7 +72,10 @@ async function investigate(you, engineer, server) {
   await you.see("Kafka on-call asks you", you.page.getByRole("region", { name: "For you" }));
   await you.see("broker-a became blocked", you.main.getByRole("region", { name: "Leads" }));
   await you.main.getByText("First look running").waitFor({ state: "detached" });
+  await assertRoomFits(you, "first-look");
   assert.deepEqual(await findBarriers(you.page), []);
+  await you.click("Drill", you.page.locator(".topbar"));
+  await you.see("Inquest never acts on a real cluster", you.page.locator(".topbar"));
 
   await openStream(you, "Metrics");
   await replaceQuery(you.page, "kafka_consumergroup_mem");
@@ -75,9 +102,17 @@ async function investigate(you, engineer, server) {
   await you.submit("Retract");
   await engineer.see(RETRACTION);
 
+  const drill = await server.enter();
+  for (const text of HYPOTHESES) await drill.write("propose-hypothesis", { text, observation: "broker-a blocks without it.", stream: "metrics" });
   await carryOut(you, server, "Scale the publisher out", "No effect");
+  await you.see(HYPOTHESES[0], you.main.getByRole("region", { name: "Hypotheses" }));
+  await you.see("No effect", you.main.getByRole("region", { name: "Last action" }));
+  await assertRoomFits(you, "tried");
+  await openNoteTab(you.page, "Actions");
   await carryOut(you, server, "Stop the replication job", "Recovered");
-  await engineer.see(/Cleared|Recovered/, engineer.main.getByRole("region", { name: "Alert" }));
+  await engineer.see(/Cleared|Recovered/, engineer.main.getByRole("region", { name: "Key chart" }));
+  await you.see("Resolve incident", you.main.getByRole("region", { name: "Summary" }));
+  await assertRoomFits(you, "recovered");
 
   await you.click("Resolve incident");
   await you.fill("The cause in your own words", CAUSE, you.dialog);

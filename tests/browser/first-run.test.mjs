@@ -63,7 +63,7 @@ test("the printed link creates one administrator, who gets a first chart in a fe
 
     // A leadership chart is action 3.
     await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
-    const counts = page.getByRole("region", { name: "Leadership per broker" }).locator('[data-broker]');
+    const counts = page.getByRole("region", { name: "Timeline" }).locator("[data-broker]");
     await counts.first().waitFor({ state: "attached" });
     assert.deepEqual(await counts.allTextContents(), ["3", "1"]);
 

@@ -8,7 +8,7 @@ import { until } from "./desk.mjs";
 import { showWork, updateStatus } from "./overview.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { dialog, submitDialog } from "./ui.mjs";
+import { dialog, failWithPage, submitDialog } from "./ui.mjs";
 
 const LAPTOP = { width: 1440, height: 900 };
 
@@ -39,9 +39,10 @@ test("the faulty service and its deploy are on the first screen, beside no empty
   assert.match(await listAnswers("Latest changes").innerText(), /rating-service.*2\.8\.0/);
   assert.match(await listAnswers("Metrics that moved").innerText(), /rating-service/);
   assert.match(await region("Leads").innerText(), /Leads.*To check, not causes.*As of .*rating-02/s);
-  assert.equal(await region("Alert").getByText("2.8.0").count(), 0);
+  assert.equal(await region("Key chart").getByText("2.8.0").count(), 0);
+  assert.match(await page.getByRole("group", { name: "Changes" }).innerText(), /found by a scan.*2\.8\.0/s);
   assert.deepEqual(await listBelowFold(page.locator(".answer")), []);
-  assert.deepEqual(await listCards(page), ["Alert", "Leads", "Summary", "Note and actions"]);
+  assert.deepEqual(await listCards(page), ["Summary", "Timeline", "Note and actions", "Leads"]);
   assert.deepEqual([await findBarriers(page), complaints], [[], []]);
 });
 
@@ -75,7 +76,7 @@ test("one click on a lead shows its result and starts solo mode, which can be un
   await page.goBack();
 });
 
-test("with a hypothesis, the alert stays on top and the leads move to the end", async () => {
+test("with a hypothesis, the cards keep their places and the leads move aside", async () => {
   const title = await listAnswers("Metrics that moved").getByRole("heading").first().innerText();
   await region("Leads").getByRole("link", { name: "Add hypothesis" }).click();
   await dialog(page).getByLabel("Possible cause").fill("The canary leaks memory");
@@ -84,7 +85,21 @@ test("with a hypothesis, the alert stays on top and the leads move to the end", 
   await region("Hypotheses").getByText("The canary leaks memory").waitFor();
   await region("Leads").getByRole("heading", { name: title }).waitFor();
   await (await showWork(page)).getByText("Its heap is flat").waitFor();
-  assert.deepEqual(await listCards(page), ["Alert", "Summary", "Note and actions", "Timeline", "Hypotheses", "Leads"]);
+  assert.deepEqual(await listCards(page), ["Summary", "Timeline", "Note and actions", "Hypotheses", "Leads"]);
+  assert.deepEqual(complaints, []);
+});
+
+test("one click records a change that the scan found, and fills its mark", async () => {
+  const changes = page.getByRole("group", { name: "Changes" });
+  const name = /rating.*2\.8\.0/;
+  const found = changes.getByRole("button", { name });
+  const [count, at] = [await found.count(), await found.first().getAttribute("data-at")];
+  const [response] = await Promise.all([page.waitForResponse("**/rpc/record-change"), found.first().click()]);
+  assert.equal(response.status(), 200, await response.text());
+  await changes.getByRole("link", { name }).waitFor().catch((error) => failWithPage(error, page, complaints));
+  assert.equal(await found.count(), count - 1);
+  const entries = (await server.rest.call("/timeline")).items.filter(({ text }) => name.test(text));
+  assert.deepEqual(entries.map((entry) => Math.floor(Date.parse(entry.occurred_at) / 1000)), [Math.floor(at / 1000)]);
   assert.deepEqual(complaints, []);
 });
 
@@ -99,14 +114,14 @@ test("long texts, pinned charts and pending decisions leave the alert, the decis
   await region("Decisions").waitFor();
   const rows = region("Hypotheses").getByRole("listitem");
   assert.equal(await rows.count(), 3);
-  assert.deepEqual(await listBelowFold(region("Alert").or(region("Summary")).or(region("Decisions"))), []);
+  assert.deepEqual(await listBelowFold(region("Timeline").or(region("Summary")).or(region("Decisions"))), []);
   assert.deepEqual(await listBelowFold((await showWork(page)).getByRole("listitem").nth(1)), []);
 });
 
 test("a new incident without an alert has no empty card", async (context) => {
   const site = await startAlertServer(context, describeSource("metrics", "prometheus", await startWatchedSource(context, answerAsQueue)));
   const opened = await site.open(browser, site.ada, `/i/${site.slug}`);
-  assert.deepEqual(await listCards(opened.page), ["Summary", "First steps", "Note and actions", "Timeline"]);
+  assert.deepEqual(await listCards(opened.page), ["Summary", "First steps", "Timeline", "Note and actions"]);
   await updateStatus(opened.page, { nextStep: "Check the queue." });
   await region("Summary", opened.page).getByText("Check the queue.").waitFor();
   assert.deepEqual(await region("Summary", opened.page).getByRole("term").allInnerTexts(), ["Next step"]);
@@ -119,5 +134,6 @@ test("an alert's labels and name stay text", async (context) => {
   const slug = await site.notify(buildGroup("<b>Backlog</b>", { labels }));
   await site.waitForEnd(slug);
   const opened = await site.open(browser, site.ada, `/i/${slug}`);
-  assert.match(await region("Alert", opened.page).innerText(), /^<b>Backlog<\/b>.*<img src=x>/s);
+  assert.match(await region("Key chart", opened.page).innerText(), /<b>Backlog<\/b>/);
+  assert.match(await region("Key chart", opened.page).innerText(), /<img src=x>/);
 });

@@ -28,7 +28,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   const [, slug] = (await hear(/first look/)).match(/\/i\/([\w-]+)\|/);
   const call = (path, body) => site.api.call(`/incidents/${slug}${path}`, body);
   const { page, complaints } = await site.open(browser, site.ada, `/i/${slug}`);
-  const card = page.getByRole("region", { name: "Alert", exact: true });
+  const card = page.getByRole("region", { name: "Timeline", exact: true });
   const see = (pattern) => card.filter({ hasText: pattern }).waitFor({ timeout: PATIENCE_MS });
   async function recordAction(text, secs = Date.now() / 1000) {
     await openDialog(page, "log-action");
@@ -36,17 +36,17 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
     await page.getByLabel("Time (UTC)").fill(toTime(Math.floor(secs)));
     await submitDialog(dialog(page), "Add action");
   }
-  await see(/Firing since [\d:]+\s*The metric\s*(49|50|51)(\.\d)?% over the last 10 s, normally 0% As of/);
+  await see(/The metric\s*(49|50|51)(\.\d)?% over the last 10 s, normally 0% As of [\d:]+\s*The alert\s*Firing since [\d:]+/);
   assert.match((await call("/briefing")).alert.state, /^Firing since/);
 
   await recordAction("Clear the cache");
-  await see(/Clear the cache\s*No effect.*of 10 min measured/s);
+  await see(/Last action, at [\d:]+: Clear the cache\s*No effect.*of 10 min measured/s);
   assert.match((await call("/briefing")).alert.now, /^(49|50|51)(\.\d)?% over the last 10 s/);
   assert.equal(await card.getByRole("button", { name: /Record recovery/ }).count(), 0);
 
   const fixed = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back to 1.0.0", fixed);
-  await see(/Recovered\s*The alert\s*Cleared at [\d:]+\s*The metric\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
+  await see(/Recovered.*The metric\s*0% since about [\d:]+, from .*The alert\s*Cleared at [\d:]+.*Last action, at [\d:]+: Roll back to 1\.0\.0\s*Recovered/);
   assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! \(.* of 10 min)/);
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), / fell from [\d.]+% to 0%, the failure stopped/);
@@ -57,21 +57,21 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
   // The dialog that resolves the incident asks for what the drafts would say.
-  await card.getByRole("link", { name: "Resolve incident" }).waitFor();
+  await page.getByRole("region", { name: "Summary" }).getByRole("link", { name: "Resolve incident" }).waitFor();
   assert.equal(await page.getByRole("button", { name: /^Accept/ }).count(), 0);
   await updateStatus(page, {});
   await chooseFromMenu(page, "Status", "Mark as mitigated");
   await submitDialog(dialog(page), "Change status");
 
   const wall = (await site.open(browser, site.ben, `/i/${slug}/wall`)).page;
-  const wallChart = wall.locator(".wall-lanes");
-  assert.match(await wallChart.innerText(), /1 recovered.*0% since/s);
+  const wallChart = wall.getByRole("region", { name: "Timeline", exact: true });
+  assert.match(await wallChart.innerText(), /Recovered.*0%\s+since/s);
   // A shorter recovery would rightly be called brief.
   await sleep(Math.max(0, (fixed + 30) * 1000 - Date.now()));
   const brokenAgain = site.shop.deploy("1.1.1", true);
   await hear(/an alert is firing again/);
-  await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*OrdersFail cleared at [\d:]+, and the failure returned at/s);
-  await wallChart.filter({ hasText: /1 firing.*% over the last/s }).waitFor({ timeout: PATIENCE_MS });
+  await see(/% over the last 10 s, normally 0%\. It began to fail again at.*Firing since.*OrdersFail cleared at [\d:]+, and the failure returned at/s);
+  await wallChart.filter({ hasText: /% over the last.*Firing since/s }).waitFor({ timeout: PATIENCE_MS });
   assert.match((await call("/briefing")).alert.now, /It began to fail again/);
   await wall.getByText(/Out of date: “Roll back to 1\.0\.0” was followed by another outage/).waitFor({ timeout: PATIENCE_MS });
   assert.match(await (await site.ada.get("/")).text(), /Out of date: A-2 was followed by another outage/);
@@ -86,7 +86,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
 
   const fixedAgain = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back again", fixedAgain);
-  await see(/0% since.*Roll back again\s*Recovered/);
+  await see(/0% since.*Last action, at [\d:]+: Roll back again\s*Recovered/);
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
   await hear(/the effect of A-3.*\nRecovered/);

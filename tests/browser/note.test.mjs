@@ -36,7 +36,7 @@ test("the overview fits 1440x900, with at most 35 controls and four whole entrie
   await waitForScripts();
   await page.locator("main .checked").first().waitFor();
   const cards = await page.locator("main section.card").evaluateAll((all) => all.map((card) => card.ariaLabel));
-  assert.deepEqual(cards, ["Summary", "Note and actions", "Leadership per broker", "Timeline", "Hypotheses"]);
+  assert.deepEqual(cards, ["Summary", "Timeline", "Note and actions", "Hypotheses"]);
   const size = await page.locator("html").evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight }));
   assert.deepEqual(size, viewport);
   const controls = await page.evaluate(listControlsInView);
@@ -49,8 +49,9 @@ test("the overview fits 1440x900, with at most 35 controls and four whole entrie
 test("leadership shows one chart, with the counts of the newest reading", async () => {
   const card = page.getByRole("region", { name: "Leadership per broker" });
   assert.match(await card.innerText(), /As of 10 Sep 18:00/);
-  assert.equal(await card.getByRole("img", { name: /broker-a led up to/ }).count(), 1);
-  assert.equal(await card.locator('[data-broker="broker-a"]').textContent(), "981");
+  assert.equal(await card.locator("svg.axis-series").count(), 1);
+  assert.equal(await page.locator('[data-broker="broker-a"]').textContent(), "981");
+  assert.match(await card.innerText(), /broker-a led up to 1,690 partitions/);
 });
 
 test("a phone has the note on its first screen, with four entries and a link to the others", async (t) => {

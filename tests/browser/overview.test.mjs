@@ -20,12 +20,12 @@ const TICKETS = "https://tracker.example/new?title={title}&body={description}";
 const RECORDS = {
   "connection-leak": {
     shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Have PostgreSQL end"],
-    charts: ["E-8"],
+    chart: "E-8",
     proof: ["+ 46:   await conn.query('BEGIN');", "16 checkout backends idle in transaction", "| **checkout-2** | **1.3.0** | **8** |"],
   },
   "slow-tenant": {
     shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "deploy gateway 1.3.0 again"],
-    charts: ["E-1"],
+    chart: "E-1",
     proof: ["ctx.fields.stock_source", "166 of 166 live searches"],
   },
 };
@@ -82,12 +82,15 @@ const readFirstScreen = () =>
     return text;
   });
 
+/** The evidence of the chart on the time axis, and then that of each card. */
+const listCharts = () => page.locator("#axis-metric, .chart-cards .card-header .chip").evaluateAll((links) => links.map((link) => link.pathname.split("/").pop()));
+
 async function assertOnFirstScreen(selector) {
   const { x, y, width, height } = await page.locator(selector).first().boundingBox();
   assert.ok(x + width <= 1440 && y + height <= 900, `${selector} ends at ${x + width}, ${y + height}`);
 }
 
-for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
+for (const [name, { shown, chart, proof }] of Object.entries(RECORDS)) {
   test(`the first screen of ${name} has the impact, cause, proof, trigger and decisions`, async () => {
     await open(slugs[name]);
     // The marks of checked numbers are the last thing to arrive.
@@ -95,8 +98,8 @@ for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
     const text = await readFirstScreen();
     for (const phrase of shown) assert.ok(text.includes(phrase), `${phrase}: ${text}`);
     assert.doesNotMatch(text, /[0-9a-f]{8}-[0-9a-f]{4}|\|/, "an ID or a regular expression");
-    assert.deepEqual(await page.locator(".chart-cards .card-header .chip").allInnerTexts(), charts);
-    for (const selector of [".chart-cards", ".key-entries", ".overview-hypotheses li"]) await assertOnFirstScreen(selector);
+    assert.deepEqual(await listCharts(), [chart]);
+    for (const selector of [".axis-metric", ".axis-events", ".overview-hypotheses li"]) await assertOnFirstScreen(selector);
     assert.deepEqual(complaints, []);
   });
 
@@ -119,7 +122,7 @@ test("the decisions keep their text until the Markdown parser has loaded", async
   assert.equal(await slow.locator(".decisions b").first().innerText(), "Fetch stock levels in one batch or in parallel. With 5 calls at a time, a search of 20 rows would take about 0.45 s instead of 2.2 s (F-12).");
 });
 
-test("a decision is in the banner until it is made, and then becomes a task", async () => {
+test("a decision is at the top of the note until it is made, and then becomes a task", async () => {
   await open(slugs["slow-tenant"]);
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("region", { name: "Decisions" }).getByRole("link", { name: "Approve" }).first().click();
@@ -155,8 +158,8 @@ test("written steps show their proof or say that they have none, and every pinne
 
   for (const evidence of ["E-1", "E-3", "E-4", "E-5", "E-8"]) await ada.send("pin-chart", { slug, evidence, pinned: "true" });
   await open(slug);
-  assert.deepEqual(await page.locator(".chart-cards .card-header .chip").allInnerTexts(), ["E-1", "E-3", "E-4", "E-5", "E-8"]);
-  for (const selector of [".chart-cards .key-figure", "#note-text"]) await assertOnFirstScreen(selector);
+  assert.deepEqual(await listCharts(), ["E-8", "E-1", "E-3", "E-4", "E-5"]);
+  for (const selector of [".axis-metric .figure", "#note-text"]) await assertOnFirstScreen(selector);
   assert.deepEqual(await findBarriers(page), []);
 
   await open(`${slug}/steps/H-1`);

@@ -73,7 +73,7 @@ test("one click after creating the account shows a past outage's leads and its r
     await investigateBookings(page).press("Enter");
     await page.waitForURL("**/i/*");
     await waitForLeads(page, bookings);
-    const recovery = await region(page, "Alert").getByText(/recovered at about/).innerText();
+    const recovery = await region(page, "Timeline").getByText(/recovered at about/).innerText();
     const minute = Date.parse(`2026-12-30T${recovery.match(/recovered at about 30 Dec (\d\d:\d\d)/)[1]}Z`);
     // The rule's rate lags by up to its range of a minute, and the time is shown without seconds.
     assert.ok(Math.abs(minute - Date.parse(bookings.end)) <= 90_000, recovery);
@@ -96,7 +96,7 @@ test("an alert whose rule is gone still gets its leads and its end", async (cont
     await investigateBookings(page).click();
     await page.waitForURL("**/i/*");
     await waitForLeads(page, bookings);
-    await region(page, "Alert").getByText(/Cleared at 30 Dec 18:50/).waitFor();
+    await region(page, "Timeline").getByText(/Cleared at 30 Dec 18:50/).waitFor();
   } finally {
     await stop();
   }

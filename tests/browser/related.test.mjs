@@ -22,12 +22,13 @@ test("a responder merges a related incident, its member follows, and one alert m
   await dialog(ben.page).getByText("The alerts of Redis is <b>down</b> move here").waitFor();
   await submitDialog(dialog(ben.page), "Merge");
   await card.getByText("It was merged into this incident.").waitFor();
-  const lanes = ben.page.getByRole("list", { name: "Alert rules" }).getByRole("listitem");
+  const lanes = ben.page.getByRole("region", { name: "Alert rules" }).getByRole("listitem");
   const lane = lanes.filter({ hasText: "Redis" });
   await lane.waitFor();
 
   // The link keeps the focus while the lanes are drawn again.
   const link = ben.page.getByRole("link", { name: "Mark what is unrelated" });
+  await ben.page.locator("summary", { hasText: "Alert actions" }).click();
   await link.focus();
   await site.notify("errors", buildAlert("Errors"), buildAlert("Timeouts", { started: 400 }));
   await lanes.filter({ hasText: "Timeouts" }).waitFor();
@@ -38,7 +39,7 @@ test("a responder merges a related incident, its member follows, and one alert m
   await submitDialog(dialog(ben.page), "Save");
   await lane.getByText("Set aside").waitFor();
   assert.deepEqual(await findBarriers(ben.page), []);
-  await link.press("Enter");
+  await chooseFromMenu(ben.page, "Alert actions", "Mark what is unrelated");
   await wholeRule.press("Space");
   await submitDialog(dialog(ben.page), "Save");
   await lane.filter({ hasNotText: "Set aside" }).waitFor();

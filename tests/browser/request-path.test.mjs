@@ -144,7 +144,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   await server.ada.send("resolve-with-fixes", { slug, summary: "The load ended.", at: "2026-12-24 23:49" });
   const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
   await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
-  const count = page.getByRole("region", { name: "Leadership per broker" }).locator('[data-broker^="broker-24"]');
+  const count = page.getByRole("region", { name: "Timeline" }).locator('[data-broker^="broker-24"]');
   assert.match(await count.textContent(), /^1(19|28)$/);
 
   await openKafkaTab(page, "Request path");

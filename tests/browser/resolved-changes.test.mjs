@@ -80,7 +80,7 @@ test("a deploy without a tag opens the commits around its time", async () => {
 
 test("a private incident labels and folds nothing for somebody who may not read it", async () => {
   await rest.call(`/incidents/${earlier}/visibility`, { private: true });
-  for (const path of [`/rpc/overview-first-screen?slug=${later}`, `/rpc/changes?slug=${later}`]) {
+  for (const path of [`/rpc/room?slug=${later}`, `/rpc/changes?slug=${later}`]) {
     const hasLabel = async (desk) => /resolved incident/.test(await (await desk.get(path)).text());
     assert.deepEqual([await hasLabel(server.ada), await hasLabel(server.ben)], [true, false], path);
   }

@@ -339,7 +339,7 @@ step("its result reaches the others with the verdict first", async () => {
 
   const ruledOut = [`Ruled out by ${MAX}`, RIVAL, `Reason: ${RIVAL_RESULT} (F-2)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
-  await expectText(region(ada, "Hypotheses"), [`1 was ruled out. Ruled out ${RIVAL}`]);
+  await expectText(region(ada, "Hypotheses"), [`${RIVAL} H-1 Ruled out`]);
 });
 
 step("a trigger starts H-2, and the coordinator accepts the status that calls it leading", async () => {
@@ -350,7 +350,7 @@ step("a trigger starts H-2, and the coordinator accepts the status that calls it
   await act(ada, (page) => acceptDrafts(page));
 
   await expectText(status(ada), [`Leading hypothesis: ${TRIGGER}`], ["Draft", "Out of date"]);
-  await expectText(region(wall, "Status"), [`Leading hypothesis: ${TRIGGER}`], ["Out of date"]);
+  await expectText(status(wall), [`Leading hypothesis: ${TRIGGER}`], ["Out of date"]);
   assert.match(await readChatCopy(ada), /^Status .*: Leading hypothesis: /m);
   await expectInboxes({});
 });
@@ -373,8 +373,8 @@ step("the test rules H-2 out, and no status still calls it leading", async () =>
   const ruledOut = [`Ruled out by ${MAX}`, TRIGGER, `Reason: ${WEAK_RESULT} (F-4)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
   await expectText(status(ada), [`Out of date: “${TRIGGER}” was ruled out`, /Draft H-2 .*was ruled out.*No hypothesis is leading/]);
-  await expectText(region(wall, "Status"), [`Out of date: “${TRIGGER}” was ruled out`]);
-  await region(wall, "Hypotheses").filter({ hasText: `Ruled out${TRIGGER}` }).waitFor();
+  await expectText(status(wall), [`Out of date: “${TRIGGER}” was ruled out`]);
+  await expectText(region(wall, "Hypotheses"), [`${TRIGGER} H-2 Ruled out`]);
   const copy = await readChatCopy(ada);
   assert.match(copy, /^Status .*: Out of date\. “.*” was ruled out/m);
   assert.doesNotMatch(copy, /leading/i);
@@ -392,7 +392,7 @@ step("the other engineer is warned before linking a trigger and a cause to H-2",
   }
 
   await expectText(region(ada, "Contradiction about H-2"), [CONFLICT, /Finding by Lena/, CAUSE, WEAK_RESULT]);
-  await expectText(region(wall, "Hypotheses"), [/support .*, which was ruled out/]);
+  await expectText(region(wall, "Contradiction about H-2"), [/support .*, which was ruled out/]);
   await expectInboxes({ onAdasPage: [[CONFLICT, CAUSE]] });
 });
 
@@ -484,7 +484,7 @@ step("the coordinator's conclusion reaches everyone", async () => {
   const marked = ["Root cause, marked by Ada", CONCLUSION];
   await expectInboxes({ forMax: [marked], forLena: [marked] });
   await expectText(lena.page.getByRole("article", { name: "H-2" }), ["Root cause", CONCLUSION], ["Depends on"]);
-  await expectText(region(wall, "Hypotheses"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
+  await expectText(region(wall, "Hypotheses"), [REPORT_TITLE, "H-2 Root cause"], ["Depends on", WRONG_STEP]);
 });
 
 step("the status and the chat use the conclusion's words", async () => {

@@ -16,12 +16,9 @@ const get = async (url) => (await fetch(`${demo.address}${url}`, { headers: { co
 const storedEntries = async () => Object.values((await readState(demo.address, cookie)).moments);
 const rows = (page, name, hasText) => page.getByRole("region", { name, exact: true }).getByRole("listitem").filter({ hasText });
 const entry = (page, text) => rows(page, "Entries", text);
-const marks = (page) => page.locator(".timeline a title").allTextContents();
+const marks = (page) => page.locator(".timeline .axis-mark > :first-child").allTextContents();
 const waitForRange = (page, name) => page.getByRole("region", { name: "Timeline chart" }).getByRole("heading", { name }).waitFor();
 const pin = (page, id, pressed) => page.getByRole("button", { name: /^Include the entry of .* in post-mortem$/, pressed }).and(page.locator(`[value="${id}"]`));
-
-/** Waits until the browser has redrawn the chart at the available width. */
-const fitted = (page) => page.waitForFunction(() => document.querySelector(".timeline svg").clientWidth === document.querySelector(".timeline").clientWidth);
 
 /** Opens the timeline for the rest of the test. Only refused forms may log an error. */
 async function open(t, query = "") {
@@ -30,22 +27,25 @@ async function open(t, query = "") {
     await context.close();
     assert.deepEqual(complaints.filter((line) => !line.includes("422")), []);
   });
-  await fitted(page);
   return page;
 }
 
-/** The page position of a fraction of the time axis, which has margins of 130 and 14 pixels. */
+/** The page position of a fraction of the time axis, on its row of times. */
 async function pointAt(page, fraction) {
-  const box = await page.locator(".timeline svg").boundingBox();
-  return [box.x + 130 + fraction * (box.width - 144), box.y + 10];
+  const times = page.locator(".timeline [data-axis]");
+  const { x, y, width } = await times.evaluate((row) => {
+    row.scrollIntoView({ block: "nearest" });
+    return row.getBoundingClientRect().toJSON();
+  });
+  return [x + fraction * width, y + 10];
 }
 
 test("entries are listed, grouped, filtered and downloaded", async (t) => {
   const page = await open(t, `${hours(12, 18)}&lanes=broker`);
   const names = (await marks(page)).join("\n");
-  assert.match(names, /^10 Sep 13:18 to 15:49, impact: broker-a was blocked/m);
-  assert.match(names, /^10 Sep 17:41:14, mitigation A-2: Stop the 8/m);
-  assert.ok((await page.locator(".timeline svg > text").allTextContents()).includes("broker A"));
+  assert.match(names, /^10 Sep 13:18 to 15:49, impact: broker-a blocked/m);
+  assert.match(names, /^10 Sep 17:41:14, mitigation A-2: Stop replication Helped/m);
+  assert.ok((await page.locator(".timeline .axis-events .axis-name > b").allTextContents()).includes("broker A"));
   assert.match(await entry(page, "We restored the node").innerText(), /15:31–15:49\s+Mitigation.*E-75/s);
   await entry(page, /17:56.*mitigated.*added automatically/is).waitFor();
 
@@ -88,20 +88,53 @@ test("keys, the wheel and dragging change the range and the URL", async (t) => {
   await waitForRange(page, /13:(29|30) to 14:(29|30)/);
 
   await page.locator(".timeline").press("Tab");
-  await page.keyboard.press("Enter");
+  assert.equal(await page.locator(".timeline a:focus").count(), 1);
+  await page.locator('.timeline a[data-item^="M-"]').first().press("Enter");
   await dialog(page, "Timeline entry").getByRole("button", { name: "Close" }).click();
   await page.locator(".timeline").press("0");
   await page.waitForURL((url) => !url.search.includes("from"));
 });
 
-test("the chart is redrawn for paper and phones, and its labels never overlap", async (t) => {
+test("a click on the axis, or Enter, offers to add an entry at that time", async (t) => {
+  const page = await open(t, hours(12, 16));
+  async function readOfferedTime() {
+    await page.getByRole("link", { name: "Add an entry at this time" }).click();
+    const time = await dialog(page, "Add timeline entry").getByLabel("Time (UTC)").inputValue();
+    await dialog(page).getByRole("button", { name: "Close" }).click();
+    return time;
+  }
+  const times = page.locator(".timeline [data-axis]");
+  await times.click({ position: { x: (await times.boundingBox()).width / 4, y: 10 } });
+  // One pixel is less than half a minute.
+  assert.match(await readOfferedTime(), /^10 Sep 2026 (12:59:[3-5]|13:00:[0-2])\d$/);
+  await page.locator(".timeline").press("Enter");
+  assert.equal(await readOfferedTime(), "10 Sep 2026 14:00:00");
+  assert.deepEqual(await findBarriers(page), []);
+});
+
+test("each hypothesis has a lane", async (t) => {
+  const page = await open(t);
+  const { hypotheses } = await readState(demo.address, cookie);
+  const lanes = page.getByRole("region", { name: "What we believed" }).getByRole("group");
+  assert.deepEqual(await lanes.evaluateAll((all) => all.map((lane) => lane.ariaLabel)), Object.keys(hypotheses));
+  for (const text of await lanes.allInnerTexts()) assert.match(text, /^H-\d+[^]*\n(Open|Root cause|Ruled out)/);
+});
+
+test("the table of values opens by keyboard", async (t) => {
   const page = await open(t, hours(12, 18));
-  await page.evaluate(() => addEventListener("beforeprint", () => (window.printed = document.querySelector(".timeline svg").getAttribute("width"))));
-  await page.pdf({ format: "A4" });
-  assert.equal(await page.evaluate(() => window.printed), "665");
-  for (const width of [1400, 800, 390]) {
+  const broker = page.getByRole("region", { name: "Timeline chart" }).getByRole("row", { name: /^broker-a / });
+  assert.equal(await broker.count(), 0);
+  await page.getByText("Table of values").press("Enter");
+  assert.equal(await broker.getByRole("cell").first().innerText(), "981");
+  assert.deepEqual(await findBarriers(page), []);
+});
+
+test("the chart fits paper and phones, and its labels never overlap", async (t) => {
+  const page = await open(t, hours(12, 18));
+  for (const [width, media] of [[1400, "screen"], [800, "screen"], [390, "screen"], [665, "print"]]) {
     await page.setViewportSize({ width, height: 900 });
-    await fitted(page);
+    await page.emulateMedia({ media });
+    assert.equal(await page.locator("html").evaluate((root) => root.scrollWidth), width);
     const boxes = await page.locator(".timeline a").evaluateAll((links) => links.map((link) => link.getBoundingClientRect().toJSON()));
     const overlap = (a, b) => a !== b && a.left + 2 < b.right && b.left + 2 < a.right && a.top < b.bottom && b.top < a.bottom;
     assert.ok(boxes.length > 5);
@@ -142,8 +175,11 @@ test("pins and clusters also work without JavaScript", async (t) => {
   await plain.page.goto(`${demo.address}${path}`);
   await pin(plain.page, "M-9", true).click();
   await pin(plain.page, "M-9", false).waitFor();
-  await plain.page.getByRole("link", { name: /^Zoom in on/ }).first().click();
-  await plain.page.waitForURL(/from=/);
+  // Over several months, the marks of one day fold into counts.
+  await plain.page.goto(`${demo.address}${path}?from=2026-06-01T00:00:00Z&to=2026-12-01T00:00:00Z&lanes=broker`);
+  await entry(plain.page, "We upgraded the cluster").waitFor();
+  await plain.page.getByRole("link", { name: /^\+\d+ ?: zoom in on \d+ marks from 10 Sep/ }).first().click();
+  await plain.page.waitForURL(/from=2026-09-/);
   await entry(plain.page, "We upgraded the cluster").waitFor({ state: "detached" });
   await plain.context.close();
 });
@@ -272,7 +308,7 @@ test("a local zone is shown beside UTC and applies to typed and pasted times", a
   await assert.rejects(submitDialog(form, "Save"), /Europe\/Nowhere/);
   await form.getByRole("textbox").fill("Europe/Berlin");
   await form.getByRole("button", { name: "Save" }).click();
-  await page.locator(".timeline").getByText("14:30 +02:00").waitFor();
+  await page.locator(".timeline").getByText(/14:00 \+02:00/).waitFor();
   await hydrated(page);
   await page.getByLabel("Time (UTC)").fill("2026-09-10 15:18 local");
   await page.getByLabel("Timeline entry").fill("In local time");

@@ -31,10 +31,10 @@ async function holdPoll(t, path, endpoint) {
 }
 
 test("the wall aborts an unanswered request, and shows what was written meanwhile", async (t) => {
-  const { page, held } = await holdPoll(t, `/i/${server.slug}/wall`, "wall-screen");
-  await server.ada.send("write-paragraph", { slug: server.slug, text: "The disk is full." });
+  const { page, held } = await holdPoll(t, `/i/${server.slug}/wall`, "room");
+  await server.ada.send("add-moment", { slug: server.slug, at: "now", precision: "minute", text: "The disk is full." });
   await page.clock.fastForward(FIRST_LIMIT_MS);
-  await page.getByText("The disk is full.").waitFor();
+  await page.getByRole("region", { name: "Timeline" }).getByText("The disk is full.").waitFor();
   assert.match(held.failure().errorText, /ABORTED/);
 });
 

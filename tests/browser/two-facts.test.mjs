@@ -29,16 +29,16 @@ test("a cleared alert is no recovery until its metric agrees or a person confirm
 
   const path = `/i/${incident.slug()}`;
   const { page, complaints } = await replay.server.open(browser, replay.server.ben, path);
-  const card = page.getByRole("region", { name: "Alert", exact: true });
+  const card = page.getByRole("region", { name: "Timeline", exact: true });
   const listRecoveries = async () => (await incident.call("/timeline")).items.filter(({ text }) => text === "Recovery confirmed");
   const loadReport = () => incident.call("/exports/post-mortem?format=markdown");
 
   await context.test("the card shows what the alert did and what its metric did", async () => {
     await card.getByText("Cleared, but the metric is still beyond its limit").waitFor();
-    const [alert, metric] = await card.getByRole("definition").allInnerTexts();
+    const [metric, alert] = await card.getByRole("definition").allInnerTexts();
     assert.equal(alert, `Cleared at ${clock}`);
     assert.match(metric, /^41%\s+now, normally 0\.2%/);
-    assert.match(await card.innerText(), /An action\s*No effect/);
+    assert.match(await card.getByRole("region", { name: "Last action" }).innerText(), /An action\s*No effect/);
     assert.doesNotMatch(await card.innerText(), /Recovered|too recently|last known state/);
     assert.equal(await card.locator(".success").count(), 0);
     assert.deepEqual(await findBarriers(page), []);

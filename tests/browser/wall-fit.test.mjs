@@ -53,16 +53,14 @@ test("thirty brokers", async (context) => {
   let page = await openWall();
 
   await context.test("in the first minute, the missing and the overloaded broker stand out, and the others are folded", async () => {
-    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17 has been missing.*kafka-23 leads 2,400.*28 others/s }).waitFor();
+    await page.getByRole("region", { name: "Leadership per broker" }).filter({ hasText: /kafka-17 has been missing.*kafka-23 leads 2,400.*28 others/s }).waitFor();
     // No controller gives the total, which must not keep the counts from being live.
     await see(page, /^Now$/);
     assert.equal(Object.keys(await readLeaderCounts(page)).length, 30);
     await assertFits(page);
   });
 
-  await context.test("on the third day, what is left out is counted, and an old retraction stays", async () => {
-    await send("record-finding-with-meaning", { stream: "metrics", text: "The broker is serving again.", evidence: "E-1" });
-    await send("retract-and-rule-out", { claim: "F-1", killed_by: "E-2", why: "Only its exporter was up." });
+  await context.test("on the third day, what is left out is counted", async () => {
     await page.close();
     await replay.playUntil(THIRD_DAY);
     // The jump of the clock has ended the idle session.
@@ -77,22 +75,56 @@ test("thirty brokers", async (context) => {
     page = await openWall();
     await see(page, "Still down.");
     await assertFits(page);
-    for (const [name, total] of [["Running note", ROWS + 2], ["Hypotheses", ROWS], ["Alerts", 9]]) {
-      await assertBecomes(() => countRows(page, name).then(({ shown, more }) => shown > 0 && shown + more), total);
-    }
-    for (const text of [`Note ${ROWS}.`, "Retracted Only its exporter was up.", /^KafkaBrokerDown$/]) await see(page, text);
+    await assertBecomes(() => countRows(page, "Hypotheses").then(({ shown, more }) => shown > 0 && more > 0 && shown + more), ROWS);
+    const rules = await page.getByRole("region", { name: "Alert rules" }).innerText();
+    assert.equal((await countRows(page, "Alert rules")).shown + Number(rules.match(/(\d+) more/)[1]), 9);
+    await see(page, /^KafkaBrokerDown$/);
   });
 
-  await context.test("a pinned chart leaves the headline of leadership", async () => {
+  await context.test("the note shows at least its four newest entries, however long they are", async () => {
+    for (const number of countTo(4)) await send("write-paragraph", { text: `Update ${number}. ${LONG_TEXT}` });
+    await see(page, "Update 4.");
+    await assertFits(page);
+    const entries = await page.getByRole("region", { name: "Running note" }).getByRole("listitem").allInnerTexts();
+    assert.deepEqual(entries.slice(0, 4).map((entry) => entry.match(/Update (\d)/)?.[1]), ["4", "3", "2", "1"]);
+  });
+
+  await context.test("a pinned chart leaves the alert's metric and the headline of leadership", async () => {
     await pinChart(incident, ada, "sum(up)");
-    await page.getByRole("region", { name: "Key chart" }).waitFor();
+    await page.reload();
+    await page.getByRole("region", { name: "Key chart" }).getByText("KafkaBrokerDown").waitFor();
     await see(page, /kafka-23 leads 2,400/);
     await assertFits(page);
   });
   await page.close();
 });
 
-test("a recurring fault shows its three worst instances, and its quiet even beside a pinned chart", async (context) => {
+test("a firing alert shows the present value of its metric, and each open hypothesis while there is room", async (context) => {
+  const store = await startRuleStore(context, [QUEUE_FULL]);
+  const grid = { start: FAULT - HOUR, end: FAULT + HOUR, step: 30 };
+  await store.scrape('queue_depth{job="mail"}', grid, (at) => (at < FAULT ? 5 : at < FAULT + 600 ? 730 : 410));
+  const replay = await startReplay(context, store.url, FAULT + 120);
+  const incident = replay.follow(listNotifications("mail", await store.run(QUEUE_FULL, grid)));
+  await replay.playUntil(FAULT + 300);
+  await incident.read();
+  const { server } = replay;
+  const { page } = await server.open(browser, server.ada, `/i/${incident.slug()}/wall`);
+  const readValue = () => page.getByRole("region", { name: "Key chart" }).locator(".figure").allInnerTexts();
+  await assertBecomes(readValue, ["730"]);
+  await replay.playUntil(FAULT + 900);
+  await incident.read();
+  await assertBecomes(readValue, ["410"]);
+
+  for (const text of ["The relay is down", "A campaign floods the queue", "The workers are stuck"]) {
+    await server.ada.send("propose-hypothesis", { slug: incident.slug(), text, observation: "Mail leaves as fast as before", stream: "metrics" });
+  }
+  await see(page, "The workers are stuck");
+  await assertFits(page);
+  await assertBecomes(() => countRows(page, "Hypotheses"), { shown: 3, more: 0 });
+  await page.close();
+});
+
+test("a recurring fault shows its three worst instances, and its quiet even after a chart is pinned", async (context) => {
   const store = await startRuleStore(context, [QUEUE_FULL]);
   const grid = { start: FAULT - 20 * HOUR, end: FAULT + HOUR, step: 30 };
   const isFailing = (at) => [0, 3, 6].map((hours) => FAULT - hours * HOUR).some((start) => start <= at && at < start + 600);
@@ -106,17 +138,21 @@ test("a recurring fault shows its three worst instances, and its quiet even besi
   await incident.read();
   const { page } = await replay.server.open(browser, replay.server.ada, `/i/${incident.slug()}/wall`);
   // This is the longest status that a lane can have.
-  await page.getByRole("region", { name: "Alerts", exact: true }).filter({ hasText: "Cleared just now" }).waitFor();
+  await page.getByRole("region", { name: "Alert rules", exact: true }).filter({ hasText: "Cleared just now" }).waitFor();
   await assertFits(page);
 
   await replay.playUntil(FAULT + 1200);
   await incident.read();
   const chart = page.getByRole("region", { name: "Key chart" });
-  await chart.filter({ hasText: /2 more.*Quiet for.*mail-3 500 at worst.*mail-4 600 at worst.*mail-5 700 at worst/ }).waitFor();
+  await chart.filter({ hasText: "Quiet for" }).waitFor();
+  const text = await chart.innerText();
+  assert.deepEqual(text.match(/mail-\d/g)?.toSorted(), ["mail-3", "mail-4", "mail-5"], text);
+  assert.match(text, /2 more not drawn/);
   await assertFits(page);
 
   await pinChart(incident, replay.server.ada, "sum(queue_depth)");
-  await chart.filter({ hasNotText: "mail-3" }).waitFor();
+  await page.reload();
+  await chart.filter({ hasText: "mail-3" }).waitFor();
   for (const text of ["3 episodes in", "Quiet for"]) await see(page, text);
   await assertFits(page);
   await page.close();

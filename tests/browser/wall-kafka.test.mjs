@@ -35,15 +35,15 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   }
 
   await context.test("the other brokers have taken over from the dead one", async () => {
-    await see("Partitions led", /kafka-2 has been missing since 07:00/);
+    await see("Leadership per broker", /kafka-2 has been missing since 07:00/);
     await expectCounts(20, null, 22);
-    await see("Alerts", /KafkaBrokerDown(kafka-2)?Firing/);
+    await see("Alert rules", /KafkaBrokerDown\s*(kafka-2)?\s*Firing/);
     await assertFits(page);
   });
 
   await context.test("the restarted broker leads nothing", async () => {
     await act("Started kafka-2", "07:04:37", "07:09:00");
-    await see("Partitions led", /kafka-2 leads no partitions/);
+    await see("Leadership per broker", /kafka-2 leads no partitions/);
     await expectCounts(20, 0, 22);
     await see("Last action", /Started kafka-2.*KafkaBrokerDown cleared/);
   });
@@ -52,10 +52,11 @@ test("the wall follows a broker's crash without a reload", async (context) => {
     // Renewals may add 48 seconds, and the recording's KafkaOffsetCommitSlow was switched off at 07:12:05.
     await act("Ran leader election", "07:10:00", "07:11:15");
     await expectCounts(14, 14, 14);
-    await see("Partitions led", /Leadership has been even since 07:10.*kafka-2 was missing from 07:00/);
+    await see("Leadership per broker", /Leadership has been even since 07:10.*kafka-2 was missing from 07:00/);
     await see("Last action", /Ran leader election.*Helped.*KafkaOffsetCommitSlow still fires/);
-    await see("Timeline", /07:10Ran leader election.*07:04Started kafka-2/);
-    assert.equal(await page.locator(".wall-markers").textContent(), "Ran leader electionStarted kafka-2Impact");
+    const changes = await page.getByRole("group", { name: "Changes" }).getByRole("listitem").allTextContents();
+    assert.match(changes.join("\n"), /07:04.*Started kafka-2[^]*07:10.*Ran leader election Helped/);
+    await see("Timeline", /Impact began (about )?07:00/);
     await assertFits(page);
     assert.deepEqual(await findBarriers(page), []);
   });
@@ -63,13 +64,13 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   await context.test("without its source, it says how old the counts are", async () => {
     await metrics.stop();
     await replay.playUntil(replay.now() + 4 * RENEWAL_SECS);
-    await see("Partitions led", /As of 07:1\d.*could not be read/);
+    await see("Leadership per broker", /As of 1 Jan 07:1\d.*could not be read/);
     await assertFits(page);
   });
 
   await context.test("a resolved incident shows no counts of its outage if the last ones cannot be stored", async () => {
     await incident.call("/status", { status: "resolved", reason: "The broker is back." });
-    await page.getByRole("region", { name: "Partitions led", exact: true }).waitFor({ state: "detached" });
+    await page.getByRole("region", { name: "Leadership per broker", exact: true }).waitFor({ state: "detached" });
   });
 
   assert.ok(await page.evaluate(() => window.isFirstLoad));

@@ -24,10 +24,10 @@ const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug
 const panel = (name) => page.getByRole("region", { name, exact: true });
 
 test("right after an alert it shows the chart and the leads", async () => {
-  assert.match(await page.locator(".wall-leads").innerText(), /rating-service.*rating-02/s);
+  assert.match(await panel("Leads").innerText(), /rating-service.*rating-02/s);
   assert.ok(await panel("Key chart").locator("svg").count());
   assert.match(await page.locator("main > header").innerText(), /SEV \d.*Investigating.*Since start/s);
-  assert.equal(await page.locator("main section:visible:not(:has(*)), .sidebar, main form").count(), 0);
+  assert.equal(await page.locator("main section:visible:not(:has(*)), .sidebar, main :is(input, textarea, .button):visible").count(), 0);
   await assertFits(page);
 });
 
@@ -38,14 +38,16 @@ test("it follows the status, and says when that is out of date", async () => {
   await panel("Running note").getByText("I am here.").waitFor();
   await send("propose-hypothesis", { text: "The database is overloaded", observation: "Its CPU stays low", stream: METRICS });
   await send("write-stand", { text: "We think that the database is overloaded (H-1)." });
-  await panel("Status").getByText("We think that the database is overloaded").waitFor();
-  await panel("Hypotheses").filter({ hasText: /Open\s*The database is overloaded/ }).waitFor();
-  const fontSize = await page.evaluate(() => parseFloat(getComputedStyle(document.querySelector(".wall-status p")).fontSize));
-  assert.ok(fontSize >= 32, `${fontSize} px`);
+  await panel("Summary").getByText("We think that the database is overloaded").waitFor();
+  await panel("Hypotheses").filter({ hasText: /The database is overloaded H-1\s*Open/ }).waitFor();
+  await panel("Leads").waitFor({ state: "detached" });
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  const readFontSize = () => parseFloat(getComputedStyle(document.querySelector(".summary-status p")).fontSize);
+  await until("a status of at least 32 px", async () => (await page.evaluate(readFontSize)) >= 32);
 
   await send("look-for", { question: "Q-1", observed: "yes", text: "Its CPU is at 12%.", evidence: "E-2" });
-  await panel("Status").getByText(/Out of date: “The database is overloaded” was ruled out/).waitFor();
-  await panel("Hypotheses").filter({ hasText: /Ruled out\s*The database is overloaded/ }).waitFor();
+  await panel("Summary").getByText(/Out of date: “The database is overloaded” was ruled out/).waitFor();
+  await panel("Hypotheses").filter({ hasText: /The database is overloaded H-1\s*Ruled out/ }).waitFor();
   await assertFits(page);
 });
 
@@ -53,7 +55,7 @@ test("an action is whole, and a long text shows that it was shortened", async ()
   await send("write-impact", { text: "Customers wait for quotes in every region. ".repeat(20) });
   await send("record-action", { text: ROLLBACK, outcome: "improved" });
   await panel("Last action").getByText(ROLLBACK).waitFor();
-  assert.match(await panel("Status").textContent(), /Impact.*Customers wait.*…$/);
+  assert.match(await panel("Summary").textContent(), /Impact.*Customers wait.*(…|Read more)/);
   await assertFits(page);
   for (const colorScheme of ["dark", "light"]) {
     await page.emulateMedia({ colorScheme });
@@ -65,7 +67,7 @@ test("an action is whole, and a long text shows that it was shortened", async ()
 test("any page leads to it, and Escape leads back", async () => {
   const coordinator = await server.open(browser, server.ada, `/i/${server.slug}/people`);
   await coordinator.page.getByRole("link", { name: "Wall display" }).click();
-  await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
+  await coordinator.page.getByRole("link", { name: "Exit wall display" }).waitFor();
   await coordinator.page.keyboard.press("Escape");
   await coordinator.page.getByRole("tab", { name: "Running note" }).waitFor();
   await until("the end of full screen", () => coordinator.page.evaluate(() => !document.fullscreenElement));
@@ -73,7 +75,7 @@ test("any page leads to it, and Escape leads back", async () => {
   await coordinator.page.goto(`${server.address}/i/${server.slug}/people?wall`, { waitUntil: "commit" });
   await coordinator.page.waitForURL("**/wall");
   await hydrated(coordinator.page);
-  await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
+  await coordinator.page.getByRole("link", { name: "Exit wall display" }).waitFor();
   await coordinator.context.close();
 });
 
@@ -85,7 +87,7 @@ test("full screen ends even if Escape comes before it has begun", async () => {
     document.documentElement.requestFullscreen = () => allowed.then(enter).then(() => (window.hasEntered = true));
   });
   await coordinator.page.getByRole("link", { name: "Wall display" }).click();
-  await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
+  await coordinator.page.getByRole("link", { name: "Exit wall display" }).waitFor();
   await coordinator.page.keyboard.press("Escape");
   await coordinator.page.getByRole("tab", { name: "Running note" }).waitFor();
   await coordinator.page.evaluate(() => window.allowFullscreen());
@@ -96,7 +98,7 @@ test("full screen ends even if Escape comes before it has begun", async () => {
 test("it says when it has not been updated, until it is again", async () => {
   const warning = page.getByText("This screen has not been updated since");
   const live = page.getByText("Live", { exact: true });
-  await page.route("**/rpc/wall-screen*", (route) => route.abort());
+  await page.route("**/rpc/room*", (route) => route.abort());
   await page.waitForEvent("requestfailed");
   await page.evaluate(() => {
     const readClock = Date.now;

@@ -30,7 +30,7 @@ test("the open wall follows a real cluster", async (context) => {
   await page.evaluate(() => (window.isFirstLoad = true));
   await site.waitForEnd(slug, MAX_WAIT_MS);
 
-  const leadership = page.getByRole("region", { name: "Partitions led", exact: true });
+  const leadership = page.getByRole("region", { name: "Leadership per broker", exact: true });
   async function expectWall(text, counts) {
     await leadership.filter({ hasText: text }).waitFor({ timeout: MAX_DELAY_MS });
     await assertBecomes(() => readLeaderCounts(page), counts);

@@ -1,4 +1,4 @@
-// Finds the labels that cover each other in the alert's card and the leads of an overview.
+// Finds the labels that cover each other on the time axis and in the leads of an overview.
 
 /** Runs in the page. */
 function findOverlaps(elements) {
@@ -13,5 +13,6 @@ function findOverlaps(elements) {
  * @returns {Promise<string[][]>} The texts of each pair.
  */
 export function listOverlaps(page) {
-  return page.locator(".overview-alert, .overview-leads").locator("svg text, .episode-strip > p > span").evaluateAll(findOverlaps);
+  const labels = "svg text, .episode-strip > p > span, .axis-metric small, .axis-label, .axis-count, .axis-onset > span, .axis-ticks span";
+  return page.locator(".overview-axis, .overview-leads").locator(labels).evaluateAll(findOverlaps);
 }

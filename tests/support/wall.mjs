@@ -11,27 +11,17 @@ const RETRY_MS = 100;
 /** How many partitions each broker leads, as `{ name: count }`. A broker that does not report has `null`. */
 export function readLeaderCounts(page) {
   return page.evaluate(() => {
-    const counts = [...document.querySelectorAll(".wall-display [data-broker]")];
+    const counts = [...document.querySelectorAll(".wall-display .axis-values [data-broker]")];
     return Object.fromEntries(counts.map(({ dataset, textContent }) => [dataset.broker, /^[\d,]+$/.test(textContent) ? Number(textContent.replaceAll(",", "")) : null]));
   });
 }
 
-/** Reads the markup of a wall or a card: the headline, the text of the drawing, and the table of values by broker. */
-export function readLeadership(html) {
-  const toText = (markup = "") => markup.replace(/<[^>]+>/g, " ").replace(/\s+/g, " ").trim();
-  const rows = [...html.matchAll(/data-broker="([^"]+)">(.*?)<\/td><td>(.*?)<\/td>/gs)];
-  return {
-    headline: toText(html.match(/<p class="leaders-headline".*?<\/p>/s)?.[0]),
-    drawing: toText(html.match(/<div class="leadership-drawing.*?<\/div>/s)?.[0]),
-    brokers: Object.fromEntries(rows.map(([, name, led, remarks]) => [name, { led, remarks }])),
-  };
-}
-
-/** How many rows a section shows, and how many more it says there are. */
+/** How many rows a card shows, and how many more it says there are. */
 export function countRows(page, name) {
   return page.evaluate((name) => {
-    const section = document.querySelector(`section[aria-label="${name}"]`);
-    return { shown: section.querySelectorAll("li:not([hidden])").length, more: parseInt(section.querySelector("[data-omitted]").textContent || "0") };
+    const card = document.querySelector(`section[aria-label="${name}"]`);
+    const shown = [...card.querySelectorAll("li")].filter((row) => row.checkVisibility());
+    return { shown: shown.length, more: Number(getComputedStyle(card, "::after").content.match(/(\d+) more/)?.[1] ?? 0) };
   }, name);
 }
 
@@ -45,11 +35,13 @@ export async function assertBecomes(read, expected) {
 
 /** Runs in the page. */
 function listMisfits() {
-  const boxes = [...document.querySelectorAll("html, .wall-header, .wall-column, .wall-column .card, .wall-column section, .wall-plot")];
+  const boxes = [...document.querySelectorAll("html, .wall-display > .topbar, .room-main, .wall-display .card")];
   const overflowing = boxes.filter((box) => box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1);
-  const labels = [...document.querySelectorAll(".wall-marker")];
-  const colliding = labels.slice(1).filter((label, index) => label.getBoundingClientRect().right > labels[index].getBoundingClientRect().left + 1);
-  return [...overflowing, ...colliding].map((box) => `${box.className || "page"} at ${innerWidth} px`);
+  const marks = [...document.querySelectorAll(".axis-mark")].map((mark) => ({ text: mark.textContent, box: mark.getBoundingClientRect() }));
+  const intersect = (one, other) => one.left + 1 < other.right && other.left + 1 < one.right && one.top + 1 < other.bottom && other.top + 1 < one.bottom;
+  const colliding = marks.filter((mark, index) => marks.slice(0, index).some((other) => intersect(mark.box, other.box)));
+  const names = [...overflowing.map((box) => box.className || "page"), ...colliding.map(({ text }) => text)];
+  return names.map((name) => `${name} at ${innerWidth} px`);
 }
 
 export async function assertFits(page) {
