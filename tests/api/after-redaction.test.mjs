@@ -5,6 +5,7 @@ import { describe, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
 import { confirmRedaction, measureAction } from "../support/forms.mjs";
+import { loadRoom, readNow } from "../support/room.mjs";
 
 const NAME = "quillfeather";
 const now = () => Math.floor(Date.now() / 1000);
@@ -24,9 +25,11 @@ async function openIncident(context, alert = {}) {
   await site.waitForEnd(slug);
   const read = async (path) => (await site.ada.get(path)).text();
   const call = (path, body) => site.api.call(`/incidents/${slug}${path}`, body);
+  /** The words beside the metric, and then everything that the wall gets with a reading. */
+  const readWall = () => loadRoom(site.ada, slug).then((room) => `${readNow(room)} ${JSON.stringify(room)}`);
   return Object.assign(site, {
     source, queues, group, slug, read, call,
-    waitForWall: (pattern) => until(`${pattern} on the wall`, async () => (await read(`/rpc/wall-screen?slug=${slug}`)).match(pattern)?.input),
+    waitForWall: (pattern) => until(`${pattern} on the wall`, async () => (await readWall()).match(pattern)?.input),
     /** A query also gives Ben the stream. */
     run: (text) => site.ben.send("run-query", { slug, stream: "metrics", language: "promql", text, from: "now-5m", to: "now" }),
     act: () => call("/actions", { text: "Add consumers", done_at: toTime(now() - 700) }),
@@ -81,7 +84,7 @@ describe("after a redaction", { concurrency: true }, () => {
   test("the names that it left on record are still shown and measured", async (context) => {
     const site = await openIncident(context);
     await site.redactName();
-    assert.match(await site.waitForWall(/500 now/), />print /);
+    assert.match(await site.waitForWall(/500 now/), />print</);
     await site.act();
     await site.waitForVerdict();
   });

@@ -88,7 +88,7 @@ test("a group has not resolved until a notification lists all of it", async () =
   await site.waitForTidying();
   for (const slug of slugs) {
     assert.deepEqual([await site.getStatus(slug), site.listMessages(slug, "have resolved")], ["investigating", []]);
-    assert.match(await read(`/rpc/overview-first-screen?slug=${slug}`), UNKNOWN);
+    assert.match(await read(`/rpc/room?slug=${slug}`), UNKNOWN);
   }
   await site.notify("Truncated", buildAlert("Hidden", { started: 700, ended: 800 }));
   await resolve("Unlisted");
@@ -182,7 +182,7 @@ test("marking an incident as mitigated is not offered while its own or a merged 
   await call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
   await site.server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await call("/actions", { text: "Drain the queue", done_at: "now" });
-  const isOffered = async () => (await read(`/rpc/overview-first-screen?slug=${slug}`)).includes("Resolve incident");
+  const isOffered = async () => (await read(`/rpc/room?slug=${slug}`)).includes("Resolve incident");
   assert.equal(await isOffered(), false);
   await open("Fixed", { started: AHEAD - 3660, ended: AHEAD - 3610 });
   assert.equal(await isOffered(), true);

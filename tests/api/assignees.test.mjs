@@ -61,7 +61,7 @@ test("the coordinator approves and assigns at once, and the assignee takes the a
   assert.deepEqual(await read(), ["approved", "Ben", false]);
   assert.match(readActions(await readPage(ben, "?tab=actions")), /StartMark done/);
   assert.doesNotMatch(readActions(await readPage(ada, "?tab=actions")), /Take|Start/);
-  assert.match(toText(await readPage(ada, "?tab=activity")), /Ada assigned an action to Ben/);
+  assert.match(toText(findPart(await readPage(ada, ""), 'id="A-1"', "</article>")), /Ada approved at.*Roll back.*For Ben to do/s);
 
   await send(ben, "assign-action", { action: "A-1", assignee: benId });
   assert.deepEqual(await read(), ["approved", "Ben", true]);

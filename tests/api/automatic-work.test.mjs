@@ -9,7 +9,7 @@ test("readings, measurements, watches, first looks and the alert history leave t
   const source = await startWatchedSource(context, answerAsQueue);
   const site = await startAlertServer(context, describeSource("metrics", "prometheus", source, "permits = 2, timeout_secs = 300"));
   const open = (name) => site.notify(buildGroup(name, { started: Math.floor(Date.now() / 1000) - 900 }));
-  const look = (slug) => site.ada.get(`/rpc/overview-first-screen?slug=${slug}`);
+  const look = (slug) => site.ada.get(`/rpc/room?slug=${slug}`);
   const ask = (query) => site.api.call(`/incidents/${site.slug}/queries`, { stream: "metrics", query, from: "now-5m", to: "now", wait_secs: 10 });
   const [first, second] = [await open("First"), await open("Second")];
   for (const slug of [first, second]) await site.waitForEnd(slug);

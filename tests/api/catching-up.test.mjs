@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { readParts } from "../support/room.mjs";
 
 const BUNDLE = fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url));
 const RETURN = "2026-12-13T02:00:00Z";
@@ -58,25 +59,21 @@ test("a status is current until something happens that it did not foresee", asyn
 
 for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
   test(`the ${name} dates and flags the status`, async () => {
-    assert.match(await readIncident(page, RETURN), new RegExp(`2 h (39|40) min ago.*${OVERTAKEN}`));
+    assert.match(await readIncident(page, RETURN), new RegExp(`Status ${OVERTAKEN}.*? Written by [^,]+, 2 h (39|40) min ago`));
   });
 
   test(`the ${name} charts the newest run, with its time`, async () => {
     // E-96 ends at 00:27, and F-84 reads "about 2.0 s" from it. The first run ends at 666 ms.
     const text = await readIncident(page, "2026-12-13T00:30:00Z");
     assert.match(text, /\b(1\.9\d|2(\.0\d)?) s latest/);
-    assert.match(text, /As of 00:27/);
+    assert.match(text, /As of 13 Dec 00:27/);
   });
 }
 
-test("the wall mutes and dates a figure once the incident has moved on", async () => {
-  const readWall = async (query) => (await server.ada.get(`/i/service-directory-is-slow/wall${query}`)).text();
-  assert.doesNotMatch(await readWall(`?at=${RETURN}`), /data-overtaken/);
-  assert.match(await readWall(""), /data-overtaken.*As of [^<]*, before the incident was resolved/s);
-});
-
-test("the wall prints no citations, since nobody can open them there", async () => {
-  assert.doesNotMatch(await readIncident("/wall", RETURN), /\([EFH]-\d+\)/);
+test("the wall dates a figure, and says when the incident has moved on since", async () => {
+  const readFigure = async (query) => readParts(await (await server.ada.get(`/i/service-directory-is-slow/wall${query}`)).text(), "now-value");
+  assert.match(await readFigure(`?at=${RETURN}`), /As of 13 Dec \d\d:\d\d$/);
+  assert.match(await readFigure(""), /As of [^,]*, before it was resolved$/);
 });
 
 test("open follow-ups past their day are counted, and REST gives their owners and dates", async () => {

@@ -74,7 +74,7 @@ test("what was not recorded says so, and offers what was", async () => {
 });
 
 test("an action after the recording gets no verdict, and the real fix is measured as far as the recording goes", async () => {
-  const { offers } = await (await visitor.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const { offers } = await (await visitor.get(`/rpc/room?slug=${slug}`)).json();
   assert.deepEqual(offers, [], "the fix would give the cause away");
   const windows = { before_mins: "10", settle_mins: "0", after_mins: "10" };
   const addAction = (text, at) => visitor.send("add-action", { slug, text, at, status: "done", chart: "alert", ...windows });

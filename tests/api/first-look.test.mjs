@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connectHttp, createToken } from "../support/agents.mjs";
 import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
+import { readParts } from "../support/room.mjs";
 import { until } from "../browser/desk.mjs";
 import { confirmRedaction, startSolo } from "../support/forms.mjs";
 
@@ -105,12 +106,12 @@ test("the alert's figure and chart end with its data", async (context) => {
   });
   const slug = await server.notify(buildGroup("Backlog", { expression: "avg_over_time(depth[1m]) > 100" }));
   await server.waitForEnd(slug);
-  const { dashboard, alert_screen: alert } = (await (await server.ada.get(`/rpc/overview-screen?slug=${slug}`)).json()).view;
+  const { dashboard, room } = (await (await server.ada.get(`/rpc/overview-screen?slug=${slug}`)).json()).view;
   const [{ figure, detail, html }] = dashboard.charts.cards;
   assert.deepEqual([figure, detail], ["500", "at worst, up from 3, as of 10:01:00"]);
   assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
-  assert.match(alert.caption, /"figure">500<.*\(up from 3\)<.*>As of 10:01:00</);
-  assert.match(alert.plot, /Alerts above 100/);
+  assert.match(readParts(room.axis, "now-value"), /^500 at worst, up from 3, as of 10:01:00/);
+  assert.equal(readParts(room.axis, "axis-threshold"), "Alerts above 100");
 });
 
 test("no chart follows a query that timed out", async (context) => {

@@ -6,6 +6,7 @@ import { startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { confirmRedaction } from "../support/forms.mjs";
+import { loadRoom } from "../support/room.mjs";
 
 const toMinute = (minute) => `2026-09-10T13:${String(minute).padStart(2, "0")}:00Z`;
 const readText = async (person, path) => (await person.get(path)).text();
@@ -17,10 +18,8 @@ test("a level on a file", async (context) => {
   const upload = async (name, lines) => (await site.api.call(`/incidents/${slug}/evidence`, { stream: "metrics", title: name, file_name: name, text: lines.join("\n") })).id;
   const evidence = await upload("depth.csv", ["time,depth", ...[3, 50, 60, 3, 3, 900, 3, 3, 50].map((depth, minute) => `${toMinute(minute)},${depth}`)]);
   const setLevel = (level, fields) => send("set-level", { evidence, name: "Depth", side: "above", level, ...fields });
-  async function loadScreen() {
-    const screen = await (await ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
-    return screen && screen.history + screen.history_plot + screen.other_alerts;
-  }
+  const loadScreen = () => loadRoom(ada, slug).then(({ history, axis }) => history + axis);
+  const hasLevel = async () => (await loadRoom(ada, slug)).has_rules;
   const listBars = async () => [...(await loadScreen()).matchAll(/data-episode="(\w+)".*?title="(.*?)"/g)].map(([, kind, title]) => [kind, ...title.match(/13:\d\d/g)].join(" "));
 
   await context.test("bad input is refused with its reason", async () => {
@@ -29,7 +28,7 @@ test("a level on a file", async (context) => {
     await assert.rejects(setLevel("10", { name: " " }), /the name must be one line/);
     await assert.rejects(setLevel("10", { evidence: "E-99" }), /E-99 is not in this incident/);
     await assert.rejects(setLevel("10", { slug: await site.notify(buildGroup("Deep")) }), /come from its alert/);
-    assert.equal(await loadScreen(), null);
+    assert.deepEqual([await hasLevel(), await listBars()], [false, []]);
   });
 
   await context.test("an episode that outlasts the result has no end", async () => {
@@ -62,7 +61,7 @@ test("a level on a file", async (context) => {
     assert.doesNotMatch(await readText(ada, `/i/${slug}/state`), /velvet/);
     assert.equal((await listBars()).length, 3);
     await confirmRedaction(send, { evidence, why: "A customer." });
-    assert.equal(await loadScreen(), null);
+    assert.deepEqual([await hasLevel(), await listBars()], [false, []]);
   });
 });
 

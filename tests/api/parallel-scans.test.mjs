@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { listParts, loadRoom } from "../support/room.mjs";
 import { until } from "../browser/desk.mjs";
 
 const NAMES = ["up", "process_start_time_seconds", "node_boot_time_seconds", "node_vmstat_oom_kill"];
@@ -70,7 +71,7 @@ test("the present state does not wait for a scan", async (context) => {
   const { metrics, server } = await start(context, 4, (request) => (isForEvents(request) ? hang() : undefined));
   const slug = await server.notify(buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 60 }));
   await until("the scan", () => metrics.requests.filter(isForEvents).length > 1);
-  const loadScreen = async () => (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
-  const screen = await until("the present", () => loadScreen().then((shown) => shown.now.includes("now-value") && shown));
-  assert.ok(screen.is_running);
+  const hasReading = ({ axis }) => listParts(axis, "two-facts").some((facts) => facts.includes("now-value"));
+  const room = await until("the present", () => loadRoom(server.ada, slug).then((shown) => hasReading(shown) && shown));
+  assert.ok(room.is_running);
 });

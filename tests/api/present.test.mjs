@@ -6,6 +6,7 @@ import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, hang, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
 import { confirmRedaction, loadFrame } from "../support/forms.mjs";
 import { listOpenWork, waitForIdle } from "../support/idle.mjs";
+import { listParts, loadRoom } from "../support/room.mjs";
 
 const now = () => Math.floor(Date.now() / 1000);
 
@@ -22,7 +23,7 @@ async function openIncident(context) {
   Object.assign(site, { source, group, fixed: Infinity });
   site.slug = await site.notify(group);
   await site.waitForEnd(site.slug);
-  site.look = async (client = site.ada) => (await (await client.get(`/rpc/overview-first-screen?slug=${site.slug}`)).json()).now;
+  site.look = async (client = site.ada) => listParts((await loadRoom(client, site.slug)).axis, "two-facts").join();
   site.call = (path, body) => site.api.call(`/incidents/${site.slug}${path}`, body);
   return site;
 }
@@ -47,7 +48,8 @@ describe("an incident that goes on", { concurrency: true }, () => {
       site.source.answer = answer;
       const shown = await until("the problem", async () => (await site.look()).match(expected)?.input);
       assert.match(shown, /No current value/);
-      assert.doesNotMatch(shown, /success|class="figure"/);
+      assert.doesNotMatch(shown, /class="figure"/);
+      assert.doesNotMatch((await loadRoom(site.ada, site.slug)).axis, /success| now, normally/);
     });
   }
 
@@ -76,7 +78,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
 
   test("the drawing that viewers share follows a write and a redaction at once", async (context) => {
     const site = await openIncident(context);
-    const loadScreen = async (client) => (await client.get(`/rpc/overview-first-screen?slug=${site.slug}`)).text();
+    const loadScreen = async (client) => (await client.get(`/rpc/room?slug=${site.slug}`)).text();
     await until("the value", async () => (await site.look()).includes(">500<"));
     await site.call("/actions", { text: "Restart secret-host", done_at: toTime(now() - 20) });
     assert.match(await loadScreen(site.ben), /secret-host/);

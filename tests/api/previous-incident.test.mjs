@@ -42,7 +42,7 @@ test("a private predecessor shows only on its members' overview", async () => {
 
   const leak = new RegExp(`zebra|Previous incident|/i/${earlier}(?![\\w-])`, "i");
   const pages = ["wall", "post-mortem.md", "post-mortem.html", "post-mortem.json"].map((page) => `/i/${slug}/${page}`);
-  for (const path of [...pages, `/rpc/overview-first-screen?slug=${slug}`]) assert.doesNotMatch(await read(ada, path), leak, path);
+  for (const path of [...pages, `/rpc/room?slug=${slug}`]) assert.doesNotMatch(await read(ada, path), leak, path);
   for (const path of ["briefing", "related"]) assert.doesNotMatch(JSON.stringify(await site.ada.call(`/incidents/${slug}/${path}`)), leak, path);
   assert.doesNotMatch(JSON.parse(await read(ada, `/rpc/overview-screen?slug=${slug}`)).view.chat_text, leak);
   assert.doesNotMatch(site.listMessages(slug, "").join(), leak);

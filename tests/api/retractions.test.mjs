@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
+import { listParts, loadRoom, toText } from "../support/room.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
@@ -63,9 +64,10 @@ test("the root cause and both actions depend on a finding that was only a step",
 
 test("the banner, the badge of the root cause, the Actions tab and the drafts carry the warning", async () => {
   const overview = await retracted.readPage("?tab=actions");
-  assert.equal(countWarnings(readBanner(overview)), 2);
-  assert.match(readPart(overview, 'aria-label="Hypotheses"', "</li>"), /Root cause.*Depends on a retracted claim: “A broker/);
-  assert.equal(countWarnings(readPart(overview, 'aria-label="Note and actions"', "</section>")), 2);
+  assert.match(readBanner(overview), /1 more.*Restart the broker/s);
+  assert.equal(countWarnings(readBanner(overview)), 1);
+  assert.match(readPart(overview, 'aria-label="Hypotheses"', "</li>"), /A broker was stopped.*Depends on a retracted claim: “A broker.*Root cause/);
+  assert.equal(countWarnings(readPart(overview, 'role="tabpanel"', "</section>")), 2);
   const summary = readPart(overview, 'aria-label="Summary"', "</section>");
   assert.match(summary, /Root cause: A broker was stopped \(H-1\)\. Depends on a retracted claim: F-1/);
   assert.match(summary, /Decide: Restart the broker \(based on F-1\) \(A-1\)\. Depends on a retracted claim: F-1/);
@@ -147,7 +149,7 @@ test("a retraction and a ruling are entries of the note at their own time, also 
 
 test("the wall's note starts with the retraction, and keeps the finding in its place", async () => {
   const note = readPart(await retracted.readPage("/wall"), 'aria-label="Running note"', "</section>");
-  assert.match(note, /gone for good\.Retracted One scrape.*The network is slow\.Ruled out The scrapes.*The others took over.*gone for good\. \(retracted\)$/s);
+  assert.match(note, /^[^.]*Ada retracted at[^.]*A broker is gone for good\..*One scrape.*Ada ruled out at.*The network is slow\..*The scrapes.*The others took over.*gone for good\.[^.]*Retracted/s);
 });
 
 test("the preview of a retraction lists what is flagged afterwards", async () => {
@@ -224,6 +226,20 @@ test("the timeline flags an entry that rests on a retracted finding, and cites i
   const [row] = (await readPage("/timeline")).match(/<li class="row entry">(?:(?!<\/li>).)*Throttling began.*?<\/li>/s);
   assert.equal(row.match(/data-item="F-1"/g).length, 1);
   assert.match(row, /Depends on a retracted claim/);
+});
+
+test("the time axis flags an entry that rests on a retracted finding, and no other", async () => {
+  const { slug, send, retract, readPage } = await investigate("Flagged on the axis");
+  await send("save-entry", { at: "now-10m", text: "Throttling began (F-1)" });
+  await send("save-entry", { at: "now-5m", text: "Scrapes went on (F-3)" });
+  const listFlagged = (markup) => listParts(markup, "axis-mark").filter((mark) => /data-item="M-/.test(mark)).map(toText).filter((text) => text.includes("Basis retracted"));
+  assert.deepEqual(listFlagged((await loadRoom(ada, slug)).axis), []);
+  await retract();
+  for (const page of ["", "/wall", "/timeline"]) {
+    const html = await readPage(page);
+    assert.match(html, /class="axis-label">Scrapes went on</, page);
+    assert.deepEqual(listFlagged(html).map((text) => text.split(": ").at(-1)), ["Throttling began Basis retracted"], page);
+  }
 });
 
 test("without scripts, the dialog of a merge chooses nothing, and says which choice rules a hypothesis out", async () => {

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { FAULT, toTime } from "../support/alerts.mjs";
 import { buildAlert, startRelatedSite } from "../support/related.mjs";
+import { listParts, loadRoom, readParts, toText } from "../support/room.mjs";
 
 const DAY_SECS = 86_400;
 const site = await startRelatedSite({ after }, "", { firstLook: false });
@@ -13,14 +14,13 @@ async function openIncident(group, ...alerts) {
   const slug = await site.open(group, ...alerts);
   const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
   const read = async (path) => (await site.server.ada.get(`/i/${slug}${path}`)).text();
-  const loadScreen = async () => (await site.server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
-  const toText = (markup) => markup.replace(/<[^>]*>/g, "").replace(/\s+/g, " ").replace(/^Alert /, "");
+  const loadScreen = () => loadRoom(site.server.ada, slug);
   return {
     slug,
     call,
     read,
     loadScreen,
-    listLanes: async () => ((await loadScreen()).other_alerts.match(/<li .*?<\/li>/g) ?? []).map(toText),
+    listLanes: async () => listParts((await loadScreen()).axis, "rule-lanes").flatMap((lanes) => listParts(lanes, "axis-row")).map((lane) => toText(lane).replace(/^Alert /, "")),
     findRule: async (name) => (await call("/briefing")).alert.rules.find((rule) => rule.name.includes(name)),
     setAside: (choice) => site.server.ada.send("set-alerts-aside", { slug, "unrelated[]": choice }),
     restore: (choice) => site.server.ada.send("set-alerts-aside", { slug, "earlier[]": choice }),
@@ -35,11 +35,10 @@ test("firing rules come first, then the latest to clear, and those beyond six ar
   assert.deepEqual(lanes.map((text) => text.match(/^\w+/)[0]), ["First", "Last", "Day6", "Day5", "Day4", "Day3"]);
   assert.equal(lanes[0], "First Firing (last known state)");
   assert.match(lanes[2], /^Day6 Cleared .* \(last known state\)$/);
-  const markup = (await loadScreen()).other_alerts;
-  assert.match(markup, /class="rule-times"><span>\d+ \w{3} \d\d:\d\d</);
-  assert.doesNotMatch(markup, /<img|success/);
-  assert.match(await read(""), />2 more: 2 cleared</);
-  assert.match(await read("/wall"), />2 firing, 6 cleared<.*>2 more<.*>As last reported</);
+  const { axis } = await loadScreen();
+  assert.match(readParts(axis, "axis-ticks"), /\d+ \w{3}/);
+  assert.doesNotMatch(axis, /<img|success/);
+  for (const page of ["", "/wall"]) assert.match(readParts(await read(page), "rule-lanes"), /^(Alert )?First Firing \(last known state\).* 2 more: 2 cleared$/, page);
 });
 
 test("a rule that is set aside stays visible, and prevents mitigation again once it is restored", async () => {

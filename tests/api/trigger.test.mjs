@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
+import { listParts, readParts } from "../support/room.mjs";
 import { startDemo } from "../browser/demo.mjs";
 import { desk, until } from "../browser/desk.mjs";
 
@@ -18,13 +19,19 @@ const { services } = await call("/analyses/changes");
 const deploy = services.flatMap(({ changes }) => changes ?? []).find(({ title }) => title === "pricing 3.5.0 deployed");
 const RELEASED = Date.parse("2026-12-26T19:01:47Z");
 
+/** The item, label and time of each mark of an axis that says "Trigger". */
+function listTriggers(axis) {
+  const marks = listParts(axis, "axis-mark").map((mark) => ({ id: mark.match(/data-item="(.*?)"/)?.[1], label: readParts(mark, "axis-label"), at: Number(mark.match(/data-at="(\d+)"/)[1]) }));
+  return marks.filter(({ label }) => label.startsWith("Trigger"));
+}
+
 /** Makes a finding the trigger, and returns the overview with it. The finding is then unlinked again. */
 async function recordTrigger(stream, text) {
   const { id } = await call("/findings", { stream, text, evidence: text.match(/E-\d+/g), meaning: "trigger", hypothesis: "Pricing got slow." });
-  const { overview, charts } = (await load("overview-screen")).view.dashboard;
+  const { room, dashboard } = (await load("overview-screen")).view;
   await visitor.send("add-meaning", { slug, finding: id, "meaning[kind]": "none", "meaning[hypothesis]": "Pricing got slow.", "meaning[at]": "" });
-  const mark = overview.timeline.find((entry) => entry.id === id);
-  return { label: mark?.label, at: mark && mark.occurred.at / 1000, chart: charts.cards[0].html };
+  const mark = listTriggers(room.axis).find((entry) => entry.id === id);
+  return { label: mark?.label, at: mark?.at, chart: dashboard.charts.cards[0].html };
 }
 
 function assertNearRelease(at) {
@@ -75,8 +82,7 @@ test("a deploy that is chosen while marking the root cause becomes its trigger",
 
   const [trigger] = (await load("trigger-choices")).find(([, label]) => label.startsWith(deploy.title));
   await visitor.send("mark-root-cause", { ...mark, trigger });
-  const { timeline } = (await load("overview-screen")).view.dashboard.overview;
-  assertNearRelease(timeline.find(({ label }) => label.startsWith("Trigger: pricing 3.5.0")).occurred.at / 1000);
+  assertNearRelease(listTriggers((await load("room")).axis).find(({ label }) => label.startsWith("Trigger: pricing 3.5.0")).at);
 });
 
 test("the conclusion is told when the commit of its cause was made", async () => {
@@ -121,10 +127,10 @@ test("an undated trigger is offered the deploys, and its commit's time only as s
 });
 
 test("the demo's timeline has its migration and its mitigation once each", async () => {
-  const { view } = await (await visitor.get("/rpc/timeline-view?slug=lock-convoy")).json();
+  const { view, recorded } = (await (await visitor.get("/rpc/timeline-view?slug=lock-convoy")).json()).view;
   const listRows = (pattern) => view.entries.filter(({ text }) => pattern.test(text));
   assert.deepEqual(listRows(/migration/).map(({ text }) => text), ["Trigger: A hardware migration concentrated leadership on two brokers."]);
-  assert.equal(view.page.drawing.match(/<title>[^<]*migration/g).length, 1);
+  assert.equal(recorded.match(/class="axis-label">[^<]*migration/g).length, 1);
   const stops = listRows(/8 replication consumers/);
   assert.deepEqual(stops.map(({ id, milestones }) => [id, milestones]), [["A-2", ["mitigated"]]]);
   assert.ok(stops[0].evidence.includes("M-16"));

@@ -29,7 +29,7 @@ test("every place that shows the note marks an unverified zero, until a control 
       finding: findEntry("F-1"),
       paragraph: findEntry("N-1"),
       "unrelated paragraph": findEntry("N-2"),
-      wall: (await read("/wall")).match(/class="[^"]*wall-note.*?<\/section>/s)[0],
+      wall: (await read("/wall")).match(/aria-label="Running note".*?<\/section>/s)[0],
       export: await call("/exports/note"),
       appendix: (await read("/post-mortem.md?appendices=note")).split(/^#+ .*running note/im)[1],
     };
