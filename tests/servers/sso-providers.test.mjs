@@ -17,7 +17,7 @@ import { createClock } from "../support/clock.mjs";
 import { measureAction } from "../support/forms.mjs";
 import { waitForIdle } from "../support/idle.mjs";
 import { startRelay } from "../support/relay.mjs";
-import { loadRoom } from "../support/room.mjs";
+import { listParts, loadRoom } from "../support/room.mjs";
 import { startService } from "./service.mjs";
 
 const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -292,7 +292,8 @@ test("an onset that an outsider enters does not stretch the chart of a restricte
 
 test("the drawing of an alert that viewers share shows its current value only to the source's groups", async (context) => {
   const { site, member, slug } = await openRestrictedIncident(context);
-  const look = async (cookie) => (await loadRoom(desk(site.address, cookie), slug)).axis;
+  // The chart beside these facts may be the stored one, which the member's scan has shared.
+  const look = async (cookie) => listParts((await loadRoom(desk(site.address, cookie), slug)).axis, "two-facts").join("");
 
   await until("the value", async () => (await look(member)).includes("now-value"));
   const withheld = await look(site.ben.cookie);
