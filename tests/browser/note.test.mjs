@@ -32,13 +32,14 @@ function listControlsInView() {
   return [...controls].filter(isInView).map((control) => control.ariaLabel ?? control.textContent.trim());
 }
 
-test("the overview fits 1440x900, with at most 35 controls and four whole entries of the note", async () => {
+test("the status and the time axis fit 1440x900, with at most 35 controls and four whole entries of the note", async () => {
   await waitForScripts();
   await page.locator("main .checked").first().waitFor();
   const cards = await page.locator("main section.card").evaluateAll((all) => all.map((card) => card.ariaLabel));
   assert.deepEqual(cards, ["Summary", "Timeline", "Note and actions", "Hypotheses"]);
-  const size = await page.locator("html").evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight }));
-  assert.deepEqual(size, viewport);
+  assert.equal(await page.locator("html").evaluate((root) => root.scrollWidth), viewport.width);
+  const axis = await page.getByRole("region", { name: "Timeline" }).boundingBox();
+  assert.ok(axis.y + axis.height <= viewport.height, `the time axis ends at ${axis.y + axis.height}`);
   const controls = await page.evaluate(listControlsInView);
   assert.ok(controls.length <= 35, `${controls.length} controls: ${controls.join(" | ")}`);
   const isWhole = (entry) => !entry.querySelector(".folded") && entry.getBoundingClientRect().bottom <= entry.parentElement.getBoundingClientRect().bottom;

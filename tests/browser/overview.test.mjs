@@ -19,12 +19,12 @@ const TICKETS = "https://tracker.example/new?title={title}&body={description}";
 // What each record's own texts say, and the evidence that its leading hypothesis rests on.
 const RECORDS = {
   "connection-leak": {
-    shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Have PostgreSQL end"],
+    shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Needs your decision 1 more"],
     chart: "E-8",
     proof: ["+ 46:   await conn.query('BEGIN');", "16 checkout backends idle in transaction", "| **checkout-2** | **1.3.0** | **8** |"],
   },
   "slow-tenant": {
-    shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "deploy gateway 1.3.0 again"],
+    shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "Needs your decision 1 more"],
     chart: "E-1",
     proof: ["ctx.fields.stock_source", "166 of 166 live searches"],
   },

@@ -32,8 +32,9 @@ async function open(t, query = "") {
 
 /** The page position of a fraction of the time axis, on its row of times. */
 async function pointAt(page, fraction) {
-  const times = page.locator(".timeline [data-axis]");
-  const { x, y, width } = await times.evaluate((row) => {
+  // The row may be drawn again at any time, so it is found and measured in one call.
+  const { x, y, width } = await page.evaluate(() => {
+    const row = document.querySelector(".timeline [data-axis]");
     row.scrollIntoView({ block: "nearest" });
     return row.getBoundingClientRect().toJSON();
   });
@@ -103,8 +104,7 @@ test("a click on the axis, or Enter, offers to add an entry at that time", async
     await dialog(page).getByRole("button", { name: "Close" }).click();
     return time;
   }
-  const times = page.locator(".timeline [data-axis]");
-  await times.click({ position: { x: (await times.boundingBox()).width / 4, y: 10 } });
+  await page.mouse.click(...(await pointAt(page, 0.25)));
   // One pixel is less than half a minute.
   assert.match(await readOfferedTime(), /^10 Sep 2026 (12:59:[3-5]|13:00:[0-2])\d$/);
   await page.locator(".timeline").press("Enter");
