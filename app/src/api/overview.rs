@@ -42,23 +42,31 @@ pub struct OverviewData {
 }
 
 /// `notes` limits the entries of the running note. With `only_shown`, the answer lacks the charts if the
-/// page would hide them all.
+/// page would hide them all. The wall is on show to anybody in the room, so `for_wall` leaves out the
+/// related incidents, which may be private.
 #[server(prefix = "/rpc", endpoint = "overview-screen", input = GetUrl, output = Text)]
 pub(crate) async fn load_overview_screen(
     slug: Slug,
     #[server(default)] notes: usize,
     #[server(default)] at: Option<Micros>,
     #[server(default)] only_shown: bool,
+    #[server(default)] for_wall: bool,
 ) -> Result<Page<OverviewData>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
     let (backend, session, slug) = (backend.as_ref(), &session, &slug);
     let (state, viewer) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let overview = views::overview::build_overview(state, &snapshot.names, viewer, notes);
+    let draw_related = async {
+        if for_wall {
+            return None;
+        }
+        super::related::draw_related(backend, session, slug, at).await.ok()
+    };
     // The sources and the related incidents may each take a second.
     let (room, related) = futures::future::join(
         Box::pin(super::room::share_room(backend, session, slug, state, at)),
-        Box::pin(super::related::draw_related(backend, session, slug, at)),
+        Box::pin(draw_related),
     )
     .await;
     let room = room?;

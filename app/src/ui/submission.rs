@@ -24,6 +24,7 @@ use server_fn::ServerFn;
 use server_fn::error::ServerFnUrlError;
 use server_fn::redirect::REDIRECT_HEADER;
 use service_types::error::ApiError;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::atomic::Ordering;
 use wasm_bindgen_futures::JsFuture;
 
@@ -164,8 +165,10 @@ fn take_fields(event: &SubmitEvent) -> Option<UrlSearchParams> {
             (button.get_attribute("name"), button.get_attribute("value"))
     {
         fields.append(&name, &value);
-        // Different buttons of one form send different commands.
-        extend_command_id(&fields, &value);
+        // Different buttons of one form send different commands. A value may be any text, and an ID
+        // may not.
+        let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(&value);
+        extend_command_id(&fields, &format!("{hash:x}"));
     }
     Some(fields)
 }

@@ -134,6 +134,9 @@ pub fn look_the_same(old: &[ChartCard], new: &[ChartCard]) -> bool {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ChartCards {
     pub cards: Vec<ChartCard>,
+    /// The chart on which the incident's level is set. Only the time axis draws it.
+    #[serde(skip)]
+    pub level: Option<Box<ChartCard>>,
     /// Why a leadership query produced no card; may be empty.
     pub notice: String,
     pub chips: Chips,
@@ -219,6 +222,7 @@ pub fn chart_revision(state: &State) -> u64 {
     for episode in state.list_lanes().list_episodes() {
         (episode.began, episode.stopped, episode.cleared).hash(&mut hasher);
     }
+    state.find_level().map(|level| level.choice.evidence).hash(&mut hasher);
     for pin in &state.overview_pins {
         (pin.evidence, &pin.view).hash(&mut hasher);
     }

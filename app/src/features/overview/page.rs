@@ -1,7 +1,7 @@
 //! The layout of the overview, which is the same from the alert to the resolution.
 //!
 //! The status, the time axis and the hypotheses with the leads are one column, and the running note is
-//! another. A phone shows the note after the axis.
+//! another. A tablet shows the note after the axis, and a phone before it.
 
 use super::axis::render_axis;
 use super::first_steps::FirstSteps;
@@ -33,9 +33,9 @@ pub fn OverviewPage() -> impl IntoView {
     let page = resource(
         move || slug.get(),
         move |slug| {
-            let only_shown = true;
+            let (only_shown, for_wall) = (true, false);
             let notes = query.with_untracked(note_limit);
-            load_overview_screen(slug, notes, fetched_time(query), only_shown)
+            load_overview_screen(slug, notes, fetched_time(query), only_shown, for_wall)
         },
     );
     in_frame(page, || Tab::WarRoom, render_overview)

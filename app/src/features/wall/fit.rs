@@ -1,6 +1,7 @@
 //! Makes the cards fit the display, because nobody scrolls a wall.
 //!
-//! The type shrinks until the status, the axis, a hypothesis and the newest entries of the note have room.
+//! The type shrinks until the status, the axis, the first hypotheses and the newest entries of the note
+//! have room.
 //! Each list then leaves out the rows for which there is none.
 
 use leptos::prelude::document;
@@ -10,6 +11,8 @@ use wasm_bindgen::JsCast;
 
 /// What a person who walks in needs to catch up.
 const MIN_NOTE_ENTRIES: usize = 4;
+/// One hypothesis alone would look like the team's conclusion.
+const MIN_HYPOTHESES: usize = 3;
 const SCALE_STEP: f64 = 0.93;
 /// Smaller type could not be read even from nearby.
 const MIN_SCALE: f64 = 0.5;
@@ -26,7 +29,7 @@ struct List {
 }
 
 const LISTS: [List; 3] = [
-    List { card: ".overview-hypotheses", rows: "li", least: 1 },
+    List { card: ".overview-hypotheses", rows: "li", least: MIN_HYPOTHESES },
     List { card: ".overview-leads", rows: LEAD_ROWS, least: 2 },
     List { card: ".note", rows: ".note-entry", least: MIN_NOTE_ENTRIES },
 ];

@@ -48,9 +48,10 @@ const MAX_NOTE_ENTRIES: usize = 12;
 pub fn WallPage() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let only_shown = true;
-    let load =
-        move |slug| load_overview_screen(slug, MAX_NOTE_ENTRIES, fetched_time(query), only_shown);
+    let (only_shown, for_wall) = (true, true);
+    let load = move |slug| {
+        load_overview_screen(slug, MAX_NOTE_ENTRIES, fetched_time(query), only_shown, for_wall)
+    };
     let page = resource(move || slug.get(), load);
     occupy_screen(format!("/i/{}", slug.get_untracked()));
     in_bare_frame(page, render_wall)

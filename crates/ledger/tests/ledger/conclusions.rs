@@ -4,8 +4,8 @@ use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::id::{FindingId, HypothesisId};
 use ledger::model::command::{
-    ActionCommand, Command, HypothesisChange, HypothesisCommand, IncidentCommand, ItemCommand,
-    NoteCommand, RetractionCommand,
+    ActionCommand, Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand,
+    RetractionCommand,
 };
 use ledger::model::event::Profile;
 use ledger::rules::drafts::{draft_conclusion, draft_summary};

@@ -101,7 +101,7 @@ fn a_gap_keeps_its_question_as_it_grows() {
             moments: vec![build_entry(60, "Broker A blocks.")],
         }),
     );
-    let asked = |fixture: &Fixture| build_page(&fixture, TimelineParams::default()).gaps[0].asked;
+    let asked = |fixture: &Fixture| build_page(fixture, TimelineParams::default()).gaps[0].asked;
     assert_eq!(asked(&fixture), None);
     let (stream, text) = ("metrics".into(), "What happened then?".into());
     let command = Command::Question(QuestionCommand::Ask {
@@ -154,7 +154,7 @@ fn a_late_retraction_does_not_widen_the_default_window() {
             moments: vec![onset, build_entry(200, "The alert.")],
         }),
     );
-    let page = |fixture: &Fixture| build_page(&fixture, TimelineParams::default());
+    let page = |fixture: &Fixture| build_page(fixture, TimelineParams::default());
     let before = page(&fixture).window;
     fixture.now = NOON.plus_secs(90 * 86_400);
     let why = "The disk is idle.".to_owned();

@@ -39,8 +39,7 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .destructive()
         .describe(
-            "Retract a wrong or overstated finding, hypothesis, note, timeline entry or evidence. What \
-             depends on it is flagged.",
+            "Retract a wrong or overstated claim or evidence. What depends on it is flagged.",
         ),
     ]
 }

@@ -10,7 +10,7 @@ use evidence::time::Window;
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::State;
 use service_types::alerts::{AlertChart, Present};
-use service_types::charts::{ChartCard, DrawnMetric};
+use service_types::charts::{ChartCard, ChartCards, DrawnMetric};
 use service_types::error::ApiError;
 use services::Services;
 use services::caller::Session;
@@ -25,7 +25,7 @@ pub(super) enum MetricSource {
 }
 
 impl MetricSource {
-    /// Without an alert's chart, it is the last pinned chart that has lines, or else that of the level.
+    /// Without an alert's chart, it is the chart of the level, or else the last pinned one that has lines.
     /// Failing those, it is the first chart that Inquest chose, unless the axis `has_leaders`.
     pub async fn load(
         backend: &Services,
@@ -40,18 +40,18 @@ impl MetricSource {
             return Ok(Some(Self::Alert(chart)));
         }
         let has_pins = !state.overview_pins.is_empty();
-        let level = state.find_level().map(|level| level.choice.evidence);
-        if has_leaders && !has_pins && level.is_none() {
+        let may_choose = has_pins || !has_leaders;
+        if !may_choose && state.find_level().is_none() {
             return Ok(None);
         }
-        let cards = backend.reports.draw_chart_cards(session, slug, state).await?.cards;
-        let mut lined = cards.into_iter().filter(|card| card.metric.is_some());
-        let chosen = if has_pins {
-            lined.next_back()
-        } else {
-            lined.min_by_key(|card| Some(card.links.pin.evidence) != level)
-        };
-        Ok(chosen.map(Self::Card))
+        let ChartCards { mut cards, level, .. } =
+            backend.reports.draw_chart_cards(session, slug, state).await?;
+        if has_pins {
+            cards.reverse();
+        }
+        let others = cards.into_iter().filter(|_| may_choose);
+        let mut candidates = level.map(|card| *card).into_iter().chain(others);
+        Ok(candidates.find(|card| card.metric.is_some()).map(Self::Card))
     }
 }
 
@@ -87,7 +87,18 @@ impl Series<'_> {
     pub(super) fn build_metric(&self) -> Option<Metric> {
         match self.metric.as_ref()? {
             MetricSource::Alert(chart) => Some(build_alert_metric(chart, self.present)),
-            MetricSource::Card(card) => card.metric.as_deref().cloned(),
+            MetricSource::Card(card) => {
+                let metric = card.metric.as_deref()?.clone();
+                let level = self.state.find_level().filter(|level| {
+                    level.choice.evidence == card.links.pin.evidence
+                        && level.crossings.unit == metric.unit
+                });
+                let threshold = level.map(|level| {
+                    let side = level.choice.side.as_str();
+                    build_threshold("Broken", side, level.crossings.value, &metric.unit)
+                });
+                Some(Metric { threshold, ..metric })
+            }
         }
     }
 
@@ -195,7 +206,12 @@ fn build_alert_metric(chart: &AlertChart, present: Option<&Present>) -> Metric {
     let threshold = chart.threshold.map(|value| {
         let side = if chart.fires_below { "below" } else { "above" };
         let meaning = if chart.is_level { "Broken" } else { "Alerts" };
-        Threshold { value, label: format!("{meaning} {side} {}", format_value(value, &chart.unit)) }
+        build_threshold(meaning, side, value, &chart.unit)
     });
     Metric { unit: chart.unit.clone(), lines, omitted, threshold }
+}
+
+/// Its label reads like `Alerts above 5%`.
+fn build_threshold(meaning: &str, side: &str, value: f64, unit: &str) -> Threshold {
+    Threshold { value, label: format!("{meaning} {side} {}", format_value(value, unit)) }
 }

@@ -90,14 +90,18 @@ struct CardBuilder<'a> {
 
 impl CardBuilder<'_> {
     async fn build_all(&self) -> ChartCards {
+        let mut level = None;
+        if let Some(evidence) = self.state.find_level().map(|level| level.choice.evidence) {
+            level = self.build(&Pin { evidence, view: String::new() }).await.map(Box::new);
+        }
         if self.state.overview_pins.is_empty() {
-            return self.build_defaults().await;
+            return ChartCards { level, ..self.build_defaults().await };
         }
         let mut cards = Vec::new();
         for pin in &self.state.overview_pins {
             cards.extend(self.build(pin).await);
         }
-        ChartCards { cards, ..ChartCards::default() }
+        ChartCards { cards, level, ..ChartCards::default() }
     }
 
     async fn build_defaults(&self) -> ChartCards {

@@ -6,6 +6,7 @@ use charts::AxisLanes;
 use charts::inline::{AxisRows, DrawnLanes};
 use kafka_analysis::leadership::load_document_figure;
 use ledger::claim::label_time;
+use ledger::id::AnyId;
 use ledger::model::actor::Names;
 use ledger::model::state::State;
 use views::time_axis::{Mark, Marks, Target, is_change};
@@ -24,14 +25,24 @@ pub(super) async fn load_axis_rows(context: ProofContext<'_>) -> AxisRows {
     if !has_rows {
         return AxisRows::default();
     }
-    AxisRows { leadership: draw_lanes(context).await, changes: list_changes(context.stored.state) }
+    let state = context.stored.state;
+    let names = context.service.access.load_incident_names(state).await;
+    let changes = names.map(|names| list_changes(state, &names)).unwrap_or_default();
+    AxisRows { leadership: draw_lanes(context).await, changes }
 }
 
 /// Each has the label of any other mark in a report, which is masked, and which a redaction looks for.
-fn list_changes(state: &State) -> Vec<Mark> {
+/// People decide what page one says, so it leaves out an entry that an agent wrote.
+fn list_changes(state: &State, names: &Names) -> Vec<Mark> {
+    let is_by_agent = |id: AnyId| {
+        let AnyId::MomentId(id) = id else { return false };
+        let Some(entry) = state.moments.get(&id) else { return false };
+        let writer = &entry.corrected.as_ref().unwrap_or(&entry.recorded).by;
+        names.0.get(writer).is_some_and(|name| name.agent)
+    };
     let items = items(state, &Names::default(), Lanes::Kind, Axis::Occurred);
-    let changes: Vec<_> =
-        items.iter().filter(|item| !item.fallen && is_change(state, item)).collect();
+    let standing = items.iter().filter(|item| !item.fallen && !is_by_agent(item.id));
+    let changes: Vec<_> = standing.filter(|item| is_change(state, item)).collect();
     let relabel = |mark: Mark| {
         let Target::Item(id) = mark.target else { return None };
         // A report names no IDs.

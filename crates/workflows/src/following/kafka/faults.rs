@@ -12,6 +12,7 @@ use kafka::Distribution;
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::state::State;
 use ledger::rules::episodes::{AlertState, Doubt, Episode, Histories, KafkaHistory, Lane, Lanes};
+use ledger::rules::shows_kafka_views;
 use serde::{Deserialize, Serialize};
 use service_types::error::ApiError;
 use std::collections::{BTreeMap, BTreeSet};
@@ -139,7 +140,10 @@ impl AlertFollower {
             tracing::debug!(%ledger, why, "could not read Kafka's faults");
         }
         // Without the brokers' counts, or with those of several clusters, the card shows no fault either.
-        let is_followed = attempt.follows_one_cluster() || history.through.is_some();
+        // A failed lookup of their metrics does not show that they are missing.
+        let is_followed = attempt.follows_one_cluster()
+            || history.through.is_some()
+            || attempt.has_failed_lookup() && shows_kafka_views(&state);
         history.has_failed = result.is_err();
         *kafka = if is_followed { history } else { KafkaHistory::default() };
         shared.publish(&Memory { reading: attempt.reading, older }, LIFETIME).await

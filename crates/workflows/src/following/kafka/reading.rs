@@ -198,6 +198,11 @@ impl<'a> Attempt<'a> {
         !self.reading.names.is_empty() && !self.has_several_clusters
     }
 
+    /// Whether the attempt ended before the source had said which of the metrics it has.
+    pub(crate) fn has_failed_lookup(&self) -> bool {
+        self.reading.names.is_empty() && !self.reading.lacks_metrics
+    }
+
     async fn find_names(&mut self) -> Result<(), String> {
         if self.cluster.redaction_count > 0 && has_redaction_mark(&self.cluster.matchers) {
             return Err(self.describe_failure("a part of the label filter was redacted"));
