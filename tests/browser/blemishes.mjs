@@ -48,6 +48,10 @@ export function findClippedText() {
     const [node, parent] = [walker.currentNode, walker.currentNode.parentElement];
     // `findTextFaults` checks the text of charts. In a flame graph, the width of a box is its value, and a tooltip has its text.
     if (!node.data.trim() || parent.closest("svg, .flame-graph") || !parent.checkVisibility({ visibilityProperty: true })) continue;
+    // A mark of the time axis has only the room up to the next one, and a tooltip has its text.
+    if (parent.matches("[title] > .axis-label")) continue;
+    // The label of a short period wraps wholly out of view, so that no part of a number shows.
+    if (parent.matches(".axis-period > b") && parent.offsetTop >= parent.parentElement.clientHeight) continue;
     const range = document.createRange();
     range.selectNode(node);
     const { left, right, top, bottom } = range.getBoundingClientRect();

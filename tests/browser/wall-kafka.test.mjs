@@ -37,7 +37,7 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   await context.test("the other brokers have taken over from the dead one", async () => {
     await see("Leadership per broker", /kafka-2 has been missing since 07:00/);
     await expectCounts(20, null, 22);
-    await see("Key chart", /KafkaBrokerDown.*Firing since 07:0/);
+    assert.match(await page.getByRole("region", { name: "Timeline", exact: true }).innerText(), /KafkaBrokerDown.*Firing/s);
     await assertFits(page);
   });
 

@@ -37,7 +37,7 @@ test("a run is pinned by a button, read at once, and seen by others; readings mi
   const watch = reader.page.getByRole("group", { name: "Watch", exact: true });
   await watch.getByText(/ ago$/).waitFor();
   await watch.getByRole("link", { name: /up/ }).waitFor();
-  await reader.page.locator(".chart-cards .card", { hasText: "Live, not stored as evidence" }).waitFor();
+  await reader.page.getByRole("region", { name: "Key chart" }).getByText("Live, not stored as evidence").waitFor();
   assert.deepEqual(await findBarriers(page), []);
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   assert.deepEqual([Object.keys(state.evidence), state.watch.evidence, state.watch.readings.length > 0], [["E-1"], "E-1", true]);
