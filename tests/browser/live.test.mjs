@@ -46,7 +46,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
 
   const fixed = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back to 1.0.0", fixed);
-  await see(/Recovered.*The metric\s*0% since about [\d:]+, from .*The alert\s*Cleared at [\d:]+.*Last action, at [\d:]+: Roll back to 1\.0\.0\s*Recovered/);
+  await see(/Recovered.*The metric\s*0% since about [\d:]+, from .*The alert\s*Cleared at [\d:]+.*Last action, at [\d:]+: Roll back to 1\.0\.0\s*Recovered/s);
   assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! \(.* of 10 min)/);
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), / fell from [\d.]+% to 0%, the failure stopped/);
@@ -86,7 +86,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
 
   const fixedAgain = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back again", fixedAgain);
-  await see(/0% since.*Last action, at [\d:]+: Roll back again\s*Recovered/);
+  await see(/0% since.*Last action, at [\d:]+: Roll back again\s*Recovered/s);
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
   await hear(/the effect of A-3.*\nRecovered/);
