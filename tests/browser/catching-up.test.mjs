@@ -32,7 +32,7 @@ test("the note marks what others wrote while the reader was away, until it is ma
   assert.deepEqual(await listMarked(), ["N-3"]);
   assert.deepEqual(await findBarriers(page), []);
 
-  await page.locator("#note").getByRole("button", { name: "Mark as read" }).press("Enter");
+  await page.locator(".unread-bar").getByRole("button", { name: "Mark as read" }).press("Enter");
   await page.locator(".unread-bar").waitFor({ state: "detached" });
   assert.equal(await page.locator(":focus").innerText(), "Running note");
   await page.goto("about:blank");

@@ -169,11 +169,15 @@ impl Series<'_> {
     }
 
     fn draw_card_now(&self, card: &ChartCard) -> Html {
+        let watch = self.state.watch.as_ref().filter(|one| one.evidence == card.links.pin.evidence);
+        let reading = watch.and_then(|watch| watch.readings.last());
+        let is_live = reading.is_some_and(|reading| Some(reading.executed_at) == card.as_of);
         html! {
             p class="now-value" {
                 span class="figure" { (card.figure) } " " (card.detail) " "
                 @if let Some(at) = card.as_of { span class="meta" { (self.date_figure(at)) } }
             }
+            @if is_live { p class="meta" { "Live, not stored as evidence" } }
             @if let Some(warning) = &card.warning { (draw_warning(warning)) }
         }
     }
