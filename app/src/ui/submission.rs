@@ -167,7 +167,7 @@ fn take_fields(event: &SubmitEvent) -> Option<UrlSearchParams> {
         fields.append(&name, &value);
         // Different buttons of one form send different commands. A value may be any text, and an ID
         // may not.
-        let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(&value);
+        let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(value);
         extend_command_id(&fields, &format!("{hash:x}"));
     }
     Some(fields)
