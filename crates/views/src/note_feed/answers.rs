@@ -71,7 +71,9 @@ fn describe_prediction(
     let text = format!("Expected: {}", state.describe_prediction(prediction));
     let evidence = scored.map_or(&[][..], |scored| &scored.evidence);
     let news = News {
-        reason: Prose(scored.map(|it| abridge(&it.why, MAX_QUOTED_CHARS)).unwrap_or_default()),
+        reason: Prose(
+            scored.map(|score| abridge(&score.why, MAX_QUOTED_CHARS)).unwrap_or_default(),
+        ),
         ..quote(context, prediction.id.into(), &text, evidence, &prediction.sealed)
     };
     let deed = if scored.is_some() { "recorded a test's outcome" } else { "added a test" };

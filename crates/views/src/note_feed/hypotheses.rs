@@ -30,7 +30,9 @@ pub(super) fn list<'a>(context: &'a ViewContext<'a>) -> Vec<Candidate<'a>> {
         let mut reopenings: Vec<&AuthoredText> = list_reopenings(hypothesis).collect();
         // A retracted hypothesis is reopened under a new ID, which gets the entry.
         let retraction = state.retraction_of(hypothesis.id);
-        reopenings.retain(|it| retraction.is_none_or(|later| later.stamp.seq > it.stamp.seq));
+        reopenings.retain(|reopening| {
+            retraction.is_none_or(|later| later.stamp.seq > reopening.stamp.seq)
+        });
         for Refutation { ruling, dispute } in list_rulings(state, hypothesis) {
             let Some(dispute) = dispute else { continue };
             if !reopenings.iter().any(|own| is_same_write(own, dispute)) {
@@ -64,7 +66,8 @@ fn list_reopenings(hypothesis: &Hypothesis) -> impl Iterator<Item = &AuthoredTex
 
 /// Each time that the hypothesis was ruled out, as the first refutation with the last dispute.
 fn list_rulings<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Vec<Refutation<'a>> {
-    let find_end = |found: &Refutation<'_>| found.dispute.map_or(u64::MAX, |it| it.stamp.seq);
+    let find_end =
+        |found: &Refutation<'_>| found.dispute.map_or(u64::MAX, |dispute| dispute.stamp.seq);
     let mut refutations = list_refutations(state, hypothesis);
     refutations.sort_by_key(|refutation| refutation.ruling.stamp.seq);
     let mut rulings: Vec<Refutation<'a>> = Vec::new();
@@ -83,7 +86,8 @@ fn list_refutations<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Vec<Ref
     let mut refutations = Vec::new();
     for link in list_links(state, hypothesis.id) {
         if link.rules_out && find_flaw(state, link.finding).is_none() {
-            let first = list_reopenings(hypothesis).find(|it| it.stamp.seq > link.stamp.seq);
+            let first =
+                list_reopenings(hypothesis).find(|reopening| reopening.stamp.seq > link.stamp.seq);
             let explanation = format!("{} ({})", link.finding.text, link.finding.id);
             let ruling = RulingOut::new(link.stamp, explanation);
             refutations
@@ -95,7 +99,8 @@ fn list_refutations<'a>(state: &'a State, hypothesis: &'a Hypothesis) -> Vec<Ref
         let failed = test.looks.iter().filter(|result| result.observed == Observed::Yes);
         for result in failed.filter(|result| result.is_active(state)) {
             let mut disputes = question.earlier_disputes.iter().chain(&question.dispute);
-            let dispute = disputes.find(|it| it.stamp.seq > result.stamp.seq).map(AsRef::as_ref);
+            let dispute =
+                disputes.find(|dispute| dispute.stamp.seq > result.stamp.seq).map(AsRef::as_ref);
             let ruling = RulingOut::new(&result.stamp, explain_failure(question, result));
             refutations.push(Refutation { ruling, dispute });
         }
