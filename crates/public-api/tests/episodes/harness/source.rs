@@ -6,15 +6,16 @@ use axum::extract::{RawForm, State};
 use axum::http::{StatusCode, Uri};
 use axum::routing::any;
 use axum::{Json, Router};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use tokio::sync::watch;
 
-/// Without the routes that list names, a first look cannot scan. That keeps the recordings small,
-/// and independent of the queries of a scan.
 const ROUTES: [&str; 3] = ["/api/v1/query", "/api/v1/query_range", "/api/v1/rules"];
+const NAMES_ROUTE: &str = "/api/v1/label/__name__/values";
+/// What a lookup of Kafka's metrics asks for.
+const KAFKA_NAMES: &str = "(?i:.*kafka.*)";
 /// The row itself has the answer to this request.
 const RECORDING_RULES: &str = "/api/v1/rules type=record";
 
@@ -48,6 +49,7 @@ impl Source {
         });
         let router =
             ROUTES.iter().fold(Router::new(), |router, path| router.route(path, any(respond)));
+        let router = router.route(NAMES_ROUTE, any(list_names));
         Self { url: serve(router.with_state(shared.clone())).await, shared }
     }
 
@@ -93,6 +95,17 @@ async fn respond(
         return std::future::pending().await;
     };
     (StatusCode::from_u16(answer.status).unwrap(), Json(answer.unpack()))
+}
+
+/// No row has brokers, and a recovery on Kafka waits until the source has said so. Other lookups are
+/// refused, so that a first look cannot scan. That keeps the recordings small, and independent of the
+/// queries of a scan.
+async fn list_names(RawForm(form): RawForm) -> (StatusCode, Json<Value>) {
+    if describe_request(NAMES_ROUTE, &form).contains(KAFKA_NAMES) {
+        (StatusCode::OK, Json(json!({ "status": "success", "data": [] })))
+    } else {
+        (StatusCode::NOT_FOUND, Json(Value::Null))
+    }
 }
 
 async fn fetch_answer(url: String) -> Answer {
