@@ -10,6 +10,7 @@
 
 #[cfg(feature = "readers")]
 mod brokers;
+mod choice;
 mod circumstances;
 #[cfg(feature = "readers")]
 mod conditions;
@@ -31,6 +32,8 @@ mod listing;
 mod metrics;
 #[cfg(feature = "readers")]
 mod per_broker;
+#[cfg(feature = "readers")]
+pub mod placement;
 #[cfg(feature = "readers")]
 mod queries;
 pub mod queue_map;
@@ -57,6 +60,7 @@ mod topics;
 
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
+pub use choice::PartitionChoice;
 pub use circumstances::Circumstances;
 #[cfg(feature = "readers")]
 pub use conditions::{Condition, Conditions};

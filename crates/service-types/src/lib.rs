@@ -28,6 +28,7 @@ pub mod kafka_readings;
 pub mod leaders;
 pub mod metrics;
 pub mod numbers;
+pub mod placement;
 pub mod plan;
 pub mod playbooks;
 pub mod records;

@@ -15,8 +15,12 @@ pub struct LeadershipParams {
     pub of: String,
     /// The minute to show, in UTC.
     pub at: String,
-    /// Comma-separated topics, a `/regex/`, or `group:` and a consumer group. Empty selects all.
+    /// A [`PartitionChoice`](kafka::PartitionChoice) as text.
     pub topics: String,
+    /// The key of a [`Measure`](crate::placement::Measure).
+    pub sum: String,
+    /// The ID of the broker whose partitions the table lists in full.
+    pub leader: String,
     /// The evidence to rank brokers by.
     pub signal: String,
     /// A second signal for judging a broker's state.
