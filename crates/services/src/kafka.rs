@@ -3,14 +3,16 @@
 
 use crate::caller::Session;
 use async_trait::async_trait;
+use evidence::reading::Table;
 use evidence::time::{Micros, Window};
-use ledger::id::{CommandId, Slug, StreamKey};
+use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::state::State;
+use service_types::analyses::Params;
 use service_types::consumer_groups::{
     ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery,
 };
 use service_types::error::ApiError;
-use service_types::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
+use service_types::kafka_readings::{FollowedPage, PartitionNames, ShownReading, StoredReading};
 use service_types::leaders::{DrawnLeaders, Leaders};
 use service_types::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapQueryForm, QueueMapSubmission,
@@ -75,7 +77,8 @@ pub trait KafkaService: Send + Sync {
     fn follows_kafka(&self, state: &State) -> bool;
 
     /// The current leader counts of a followed incident, or else those of the stored evidence. A page
-    /// that shows the earlier time `at` always gets the stored ones.
+    /// that shows the earlier time `at` always gets the stored ones. They count the partitions that the
+    /// alert names, if those can be counted.
     async fn read_leaders(
         &self,
         session: &Session,
@@ -98,8 +101,32 @@ pub trait KafkaService: Send + Sync {
         session: &Session,
         slug: &Slug,
         analysis: &str,
-        time: ReadingTime,
+        params: &Params,
     ) -> Result<Option<FollowedPage>, ApiError>;
+
+    /// The partitions by leader, as the live Leadership page lists them for these parameters.
+    async fn tabulate_live_partitions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        params: &Params,
+    ) -> Result<Table, ApiError>;
+
+    /// Runs the queries for a choice of partitions, waits for them, and returns the evidence with the counts.
+    async fn fetch_partitions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: LeadershipQueryForm,
+    ) -> Result<EvidenceId, ApiError>;
+
+    /// The topics and consumer groups of the cluster. Empty unless the caller may query its stream.
+    async fn list_partition_choices(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<PartitionNames, ApiError>;
 
     /// Runs a page's queries for the time that it shows, and waits for them. Only the stream's owner may.
     async fn store_reading(
