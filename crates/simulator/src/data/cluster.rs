@@ -26,6 +26,11 @@ pub(crate) const REPLICATED_PARTITIONS: u32 = 4_742;
 pub(crate) const HOT_TOPIC_PARTITIONS: u32 = 105;
 /// Name of that topic.
 pub(crate) const HOT_TOPIC: &str = "core.events";
+/// The replicas of every partition. No two of them share a node.
+pub(crate) const REPLICAS: u32 = 3;
+/// The share of a leader's partitions with a replica on a given other broker. Each partition has two
+/// followers among the eight brokers of the other nodes.
+const SHARE_ON_ONE_BROKER: f64 = 0.25;
 /// Partitions among the replicated ones that appear at [`WIDENED_AT`].
 const ADDED_PARTITIONS: u32 = 14;
 
@@ -158,6 +163,11 @@ impl Broker {
 /// The number of the cluster's partitions.
 pub(crate) fn count_partitions() -> u32 {
     BROKERS.iter().map(|broker| broker.leads.balanced).sum()
+}
+
+/// How many of a leader's partitions lack a replica while some brokers of another node are down.
+pub(crate) fn count_under_replicated(led: f64, missing_brokers: f64) -> f64 {
+    (led * SHARE_ON_ONE_BROKER * missing_brokers).round()
 }
 
 /// The machines, each of which runs two brokers.

@@ -171,6 +171,7 @@ fn a_range_query_computes_only_the_samples_that_it_needs_and_each_once() {
     assert_eq!(count_computed("rate(clock[1m])", "1h"), 11 * 5);
     assert_eq!(count_computed("rate(clock[1h])", "1m"), 11 * 240 + 1);
     assert_eq!(count_computed("rate(clock[1h:1m])", "1m"), 11 * 60 + 1);
+    assert_eq!(count_computed("clock - clock @ end()", "1h"), 11 + 1);
 }
 
 #[test]

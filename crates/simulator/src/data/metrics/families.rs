@@ -18,7 +18,7 @@ pub(crate) fn add_to_convoy(catalog: &mut Catalog<ConvoyModel>) {
 
 pub(crate) fn add_to_drill(catalog: &mut Catalog<DrillModel>) {
     add_shared(catalog);
-    consumers::add_offsets(catalog);
+    consumers::add_replicas_and_offsets(catalog);
     kubernetes::add(catalog);
     rules::add_alerts(catalog);
 }

@@ -2,7 +2,7 @@
 
 use promql_parser::parser::{Expr, MatrixSelector, SubqueryExpr};
 
-use super::node::{Context, Node, RangeNode, Vector};
+use super::node::{Context, Element, Node, RangeNode, Vector};
 use super::{aggregate, binary, calls, select};
 use crate::prometheus::error::{Error, Result};
 
@@ -34,6 +34,9 @@ impl Planner<'_, '_> {
     }
 
     pub(crate) fn plan_vector(&mut self, expr: &Expr) -> Result<Node<Vector>> {
+        if self.step_ms.is_some() && is_same_at_every_step(expr) {
+            return self.plan_once(expr);
+        }
         match strip_parens(expr) {
             Expr::VectorSelector(selector) => {
                 select::plan_instant(self, selector, |sample| sample.value)
@@ -44,6 +47,23 @@ impl Planner<'_, '_> {
             Expr::Call(call) => calls::plan_vector(self, call),
             other => Err(refuse_type("instant vector", other)),
         }
+    }
+
+    /// Evaluates the expression at the first step, and repeats its result at the others.
+    fn plan_once(&mut self, expr: &Expr) -> Result<Node<Vector>> {
+        let mut instant = Planner { context: &mut *self.context, step_ms: None, ..*self };
+        let mut node = instant.plan_vector(expr)?;
+        let mut known: Option<Vector> = None;
+        Ok(Node::new(move |context, at_ms| {
+            if let Some(vector) = &known {
+                context.budget.spend(vector.len())?;
+                return Ok(vector.clone());
+            }
+            let vector = node.evaluate(context, at_ms)?;
+            context.budget.hold(vector.len() * size_of::<Element>())?;
+            known = Some(vector.clone());
+            Ok(vector)
+        }))
     }
 
     pub(crate) fn plan_range(&mut self, expr: &Expr) -> Result<Box<dyn RangeNode>> {
@@ -84,8 +104,25 @@ pub fn is_constant(scalar: &Expr) -> bool {
     !contains(scalar, |part| matches!(part, Expr::Call(_)))
 }
 
+/// Whether `@` fixes the time of every selector, and no function reads the time of the step.
+fn is_same_at_every_step(expr: &Expr) -> bool {
+    match expr {
+        Expr::VectorSelector(selector)
+        | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => selector.at.is_some(),
+        Expr::Subquery(SubqueryExpr { at, .. }) => at.is_some(),
+        // Without arguments, a function such as `hour` is about the step.
+        Expr::Call(call) if call.args.args.is_empty() => false,
+        Expr::Call(call) if matches!(call.func.name, "timestamp" | "predict_linear") => false,
+        _ => list_parts(expr).into_iter().all(is_same_at_every_step),
+    }
+}
+
 fn contains(expr: &Expr, is_wanted: fn(&Expr) -> bool) -> bool {
-    let parts: Vec<&Expr> = match expr {
+    is_wanted(expr) || list_parts(expr).into_iter().any(|part| contains(part, is_wanted))
+}
+
+fn list_parts(expr: &Expr) -> Vec<&Expr> {
+    match expr {
         Expr::Aggregate(aggregation) => {
             aggregation.param.as_deref().into_iter().chain([&*aggregation.expr]).collect()
         }
@@ -95,8 +132,7 @@ fn contains(expr: &Expr, is_wanted: fn(&Expr) -> bool) -> bool {
         Expr::Subquery(subquery) => vec![&subquery.expr],
         Expr::Unary(negation) => vec![&negation.expr],
         _ => Vec::new(),
-    };
-    is_wanted(expr) || parts.into_iter().any(|part| contains(part, is_wanted))
+    }
 }
 
 fn refuse_type(expected: &str, found: &Expr) -> Error {

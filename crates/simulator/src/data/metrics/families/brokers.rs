@@ -46,10 +46,6 @@ pub(crate) const FENCED: Metadata = gauge(
     "Brokers whose session with the controller has ended.",
 );
 
-/// The share of a leader's partitions with a replica on a given other broker. Each partition has two
-/// followers among the eight brokers of the other nodes.
-const SHARE_ON_ONE_BROKER: f64 = 0.25;
-
 pub fn add<M: Model>(catalog: &mut Catalog<M>) {
     for broker in &BROKERS {
         catalog.add(&UP, Target::BrokerScrape(broker), &[], move |model, at| {
@@ -68,8 +64,8 @@ fn add_replicas<M: Model>(catalog: &mut Catalog<M>) {
         f64::from(model.count_led(broker, at))
     });
     catalog.add_per_broker(&UNDER_REPLICATED, &[], |model, broker, at| {
-        let share = SHARE_ON_ONE_BROKER * model.count_missing_brokers(at);
-        (f64::from(model.count_led(broker, at)) * share).round()
+        let led = f64::from(model.count_led(broker, at));
+        cluster::count_under_replicated(led, model.count_missing_brokers(at))
     });
     catalog.add_per_broker(&UNDER_MIN_ISR, &[], |model, broker, at| {
         // The eight remaining brokers have 17 or 18 each.

@@ -1,8 +1,8 @@
-//! The metrics of kafka_exporter: brokers, leaders of partitions, offsets and consumer groups.
+//! The metrics of kafka_exporter: brokers, leaders and replicas of partitions, offsets and groups.
 
 use std::ops::Range;
 
-use crate::data::cluster::BROKERS;
+use crate::data::cluster::{BROKERS, REPLICAS};
 use crate::data::metrics::catalog::{Catalog, gauge};
 use crate::data::metrics::model::{Assignment, DrillModel, Group, Model, Placed, Role, Target};
 use crate::data::noise::mix;
@@ -16,6 +16,9 @@ pub const MEMBERS: Metadata = gauge("kafka_consumergroup_members", "Members of a
 pub const LAG: Metadata =
     gauge("kafka_consumergroup_lag", "Messages that a group has not read yet.");
 const BROKER_COUNT: Metadata = gauge("kafka_brokers", "Brokers in the cluster.");
+const REPLICA_COUNT: Metadata = gauge("kafka_topic_partition_replicas", "Replicas of a partition.");
+const IN_SYNC: Metadata =
+    gauge("kafka_topic_partition_in_sync_replica", "Replicas of a partition that are in sync.");
 const END_OFFSET: Metadata =
     gauge("kafka_topic_partition_current_offset", "The offset of a partition's next message.");
 const COMMITTED_OFFSET: Metadata =
@@ -43,12 +46,14 @@ pub fn add<M: Model>(catalog: &mut Catalog<M>) {
     add_per_assignment(catalog, &partitions, &LAG, M::count_lag);
 }
 
-/// The report of September gives no offsets, so only a drill has them.
-pub(crate) fn add_offsets(catalog: &mut Catalog<DrillModel>) {
+/// The report of September gives neither replicas nor offsets, so only a drill has them.
+pub(crate) fn add_replicas_and_offsets(catalog: &mut Catalog<DrillModel>) {
     catalog.add(&BROKER_COUNT, EXPORTER, &[], |model, at| {
         BROKERS.len() as f64 - model.count_missing_brokers(at)
     });
     let partitions = catalog.model.list_partitions();
+    add_per_partition(catalog, &partitions, &REPLICA_COUNT, |_, _, _| f64::from(REPLICAS));
+    add_per_partition(catalog, &partitions, &IN_SYNC, DrillModel::count_in_sync);
     add_per_partition(catalog, &partitions, &END_OFFSET, DrillModel::find_end_offset);
     add_per_assignment(catalog, &partitions, &COMMITTED_OFFSET, DrillModel::find_committed_offset);
 }

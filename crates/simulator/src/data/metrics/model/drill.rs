@@ -3,24 +3,24 @@
 //! Leader counts are tallied from the partitions, and a broker's traffic is that of the partitions
 //! that it leads, so the brokers and kafka_exporter agree.
 
-use std::iter;
+mod partitions;
+
 use std::ops::Range;
 
+pub use self::partitions::Placement;
+use self::partitions::place_partitions;
 use super::totals::Intervals;
 use super::{
     Assignment, Curve, Model, Placed, Role, TRAFFIC, Target, USUAL_BATCH_CORES,
     USUAL_CONSUMER_FETCHES_PER_SEC, USUAL_PRODUCE_PER_SEC,
 };
-use crate::data::cluster::{
-    BROKERS, Broker, HOT_TOPIC, HOT_TOPIC_PARTITIONS, Layout, Partition, count_partitions, leaders,
-    replicated_partitions,
-};
+use crate::data::cluster::{BROKERS, Broker, HOT_TOPIC_PARTITIONS, REPLICAS, count_partitions};
 use crate::data::convoy::Grip;
 use crate::data::drills::Fault;
 use crate::data::metrics::schedule::{FINE_SECS, Schedule};
-use crate::data::noise::{mix, noise, wobble};
+use crate::data::noise::{mix, wobble};
 use crate::data::time::DAY;
-use crate::drill::{DRAINED_NODE, Drill, NAMESPACE, Remedy};
+use crate::drill::{Drill, NAMESPACE, Remedy};
 
 const MESSAGES_PER_REQUEST: f64 = 1.02;
 /// Produce requests per second of the healthy publisher, and of all other clients at any time.
@@ -30,8 +30,6 @@ const HALF_OF_THE_TRAFFIC: f64 = USUAL_PRODUCE_PER_SEC / 2.0;
 const STALLED_PUBLISHER_PER_SEC: f64 = 1_450.0;
 /// The publisher's rate while it works off its backlog.
 const CATCHING_UP_PUBLISHER_PER_SEC: f64 = 16_450.0;
-/// The partitions of each topic that the replication job does not read.
-const OTHER_TOPIC_WIDTH: u32 = 48;
 
 pub struct DrillModel {
     pub drill: Drill,
@@ -39,22 +37,13 @@ pub struct DrillModel {
     /// The times between which every rate is steady, in order.
     turning_points: Vec<i64>,
     tallies: Vec<Tallies>,
+    /// When the brokers of the drained node are down.
+    outage: Option<Range<i64>>,
     /// The produce requests to the publisher's topic.
     hot_requests: Intervals,
     /// The produce requests to all other topics.
     cold_requests: Intervals,
     cold_partitions: f64,
-}
-
-#[derive(Clone, Copy)]
-pub struct Placement {
-    preferred: u32,
-    /// The leader from the drain until leadership is rebalanced.
-    skewed: u32,
-    /// Whether it belongs to the publisher's topic.
-    is_hot: bool,
-    /// Its end offset when the history starts.
-    first_offset: f64,
 }
 
 /// The partitions that a broker leads.
@@ -83,6 +72,7 @@ impl DrillModel {
         Self {
             schedule: Schedule::new(drill.history_starts_at(), FINE_SECS),
             tallies: tallies.collect(),
+            outage: BROKERS.iter().find_map(|broker| drill.find_outage(broker)),
             hot_requests: Intervals::new(&turning_points, TRAFFIC, |at| {
                 publisher_per_sec(&drill, at)
             }),
@@ -100,6 +90,12 @@ impl DrillModel {
             self.cold_requests.sum_until(at) / self.cold_partitions
         };
         (placement.first_offset + requests * MESSAGES_PER_REQUEST).floor()
+    }
+
+    /// A replica is out of sync for as long as its broker is down.
+    pub(crate) fn count_in_sync(&self, placement: Placement, at: i64) -> f64 {
+        let is_down = self.outage.as_ref().is_some_and(|outage| outage.contains(&at));
+        f64::from(REPLICAS - u32::from(is_down && placement.has_drained_replica))
     }
 
     /// A group has committed what was the end of the partition a little earlier.
@@ -348,49 +344,4 @@ fn tally(partitions: &[Placed<Placement>], is_led: impl Fn(&Placement) -> bool) 
         replicated: tally.replicated + u32::from(placed.is_replicated),
         hot: tally.hot + u32::from(placed.placement.is_hot),
     })
-}
-
-/// Lists every partition of the cluster. The preferred leaders are those of early September.
-fn place_partitions() -> Vec<Placed<Placement>> {
-    let replicated = replicated_partitions();
-    let replicated_count = replicated.len();
-    let mut preferred = leaders(&replicated, Layout::Balanced);
-    preferred.extend(deal_other_leaders());
-    let others = (0..).map(|position: u32| Partition {
-        topic: format!("app.topic-{:03}", position / OTHER_TOPIC_WIDTH + 1),
-        number: position % OTHER_TOPIC_WIDTH,
-        since: i64::MIN,
-    });
-
-    let is_drained =
-        |id| BROKERS.iter().any(|broker| broker.id == id && broker.node == DRAINED_NODE);
-    // Broker A is the next replica of every third partition. Brokers B to H share the others.
-    let mut heirs = (0..).map(|turn: u32| if turn.is_multiple_of(3) { 1 } else { 2 + turn % 7 });
-    let partitions = replicated.into_iter().chain(others).zip(preferred);
-    let placed = partitions.enumerate().map(|(position, (partition, preferred))| {
-        let heir = if is_drained(preferred) { heirs.next() } else { None };
-        let placement = Placement {
-            preferred,
-            skewed: heir.unwrap_or(preferred),
-            is_hot: partition.topic == HOT_TOPIC,
-            first_offset: 1.0e6 + 4.0e7 * noise(position as u64, 0),
-        };
-        Placed { partition, is_replicated: position < replicated_count, placement }
-    });
-    placed.collect()
-}
-
-/// The preferred leaders of the partitions that the replication job does not read. The brokers take
-/// turns until each has its number.
-fn deal_other_leaders() -> Vec<u32> {
-    let mut turns: Vec<(u32, u32)> = BROKERS
-        .iter()
-        .flat_map(|broker| {
-            let [all, replicated] =
-                [broker.leads, broker.leads_replicated].map(|led| led.under(Layout::Balanced));
-            (0..all - replicated).zip(iter::repeat(broker.id))
-        })
-        .collect();
-    turns.sort_unstable();
-    turns.into_iter().map(|(_, id)| id).collect()
 }

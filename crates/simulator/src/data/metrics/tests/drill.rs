@@ -164,6 +164,29 @@ fn the_leaders_of_partitions_add_up_to_the_brokers_counts() {
 }
 
 #[test]
+fn the_replicas_of_partitions_add_up_to_the_brokers_counts() {
+    let prometheus = Prometheus::start(Some(&build_drill(&[])));
+    let lacking = "kafka_topic_partition_in_sync_replica < kafka_topic_partition_replicas";
+    let during_outage = PAGE - 420;
+    for (id, pod) in [(1, "broker-a"), (5, "broker-e")] {
+        prometheus.assert_agree(
+            &format!("count(kafka_topic_partition_leader == {id} and {lacking})"),
+            &format!(r#"kafka_server_replicamanager_underreplicatedpartitions{{pod="{pod}"}}"#),
+            0.0,
+            during_outage,
+        );
+    }
+    let moved = "kafka_topic_partition_leader != kafka_topic_partition_leader offset 1h";
+    assert_eq!(prometheus.find_value(&format!("{moved} unless {lacking}"), during_outage), None);
+    for at in [PAGE - 600, PAGE] {
+        assert_eq!(
+            prometheus.read_value("sum(kafka_topic_partition_in_sync_replica)", at),
+            29_352.0
+        );
+    }
+}
+
+#[test]
 fn offsets_agree_with_the_lag_and_with_the_brokers_messages() {
     let prometheus = Prometheus::start(Some(&build_drill(&ORDERS[0])));
     let unread = "kafka_topic_partition_current_offset - on (topic, partition) group_right kafka_consumergroup_current_offset";
