@@ -22,7 +22,7 @@ const NEIGHBOURS = /staging|\bstg-|-stg|-rc1|\bother-|larkpost|parcel|invoice-|(
 const CLINIC_SCOPE = `[[scope]]\nalerts = { job = ["booking-web", "rabbitmq"] }\nlabels = 'instance=~".*clinic.example.*"'\n`;
 
 /** Passes requests on to a Prometheus, and adds up the `samples` that it reports for them. */
-async function startCounter(url) {
+export async function startCounter(url) {
   const counter = { samples: 0 };
   const source = await startSource(async (request, response, body) => {
     const target = new URL(request.url, url);
