@@ -1,7 +1,9 @@
 //! Requests for charts, and the charts that the server draws for a page.
 
+use crate::placement::PlacementDisplay;
 use crate::records::{LeadershipPage, LeadershipParams};
 use evidence::time::Micros;
+use kafka::PartitionChoice;
 use ledger::id::{ActionId, AnyId};
 use ledger::model::event::{Milestone, Pin};
 use ledger::model::state::{EvidenceKind, Progress, State};
@@ -40,9 +42,9 @@ pub struct ChartRequest {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct LeadershipChartRequest {
-    /// `ranking`, `history` or `scrapes`.
+    /// The chart `ranking`, `history` or `scrapes`, or the table `partitions`.
     pub part: String,
-    /// The index of the section that contains the table.
+    /// The index of the section that contains any other table.
     pub sheet: usize,
     /// The sequence number that the page was built from. Defaults to the latest.
     pub seq: Option<u64>,
@@ -178,8 +180,15 @@ pub struct LeadershipDisplay {
     pub chart: String,
     /// Whether the chart shows the dashboard's history, which may count other partitions.
     pub has_lanes: bool,
-    /// The sets of partitions that the evidence counts, the widest first.
+    /// The alert's partitions, those that the evidence counts, and the whole cluster.
     pub populations: Vec<Population>,
+    /// The partitions that are shown, or that were asked for in vain.
+    pub choice: PartitionChoice,
+    /// Why the choice has no counts.
+    pub lack: Option<String>,
+    pub placement: Option<PlacementDisplay>,
+    /// The query string for downloading the table of partitions.
+    pub placement_file: String,
 }
 
 impl LeadershipDisplay {
@@ -191,6 +200,10 @@ impl LeadershipDisplay {
             chart: String::new(),
             has_lanes: false,
             populations: Vec::new(),
+            choice: PartitionChoice::Cluster,
+            lack: None,
+            placement: None,
+            placement_file: String::new(),
         }
     }
 }
@@ -198,6 +211,7 @@ impl LeadershipDisplay {
 /// A set of partitions whose leaders were counted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Population {
+    /// The words that follow "Partitions of".
     pub name: String,
     /// The query string of the page that shows it.
     pub query: String,

@@ -1,6 +1,7 @@
 //! Lets analyses query a stream's source on behalf of its owner.
 
 use super::Queries;
+use crate::queries::peek::Reader;
 use crate::queries::runs::{RunRequest, source_of};
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
@@ -10,7 +11,7 @@ use analysis::framework::metric_lookup::parse_matchers;
 use analysis::framework::registry::{Lookup, Source};
 use async_trait::async_trait;
 use evidence::query::Query;
-use evidence::reading::Reason;
+use evidence::reading::{Reason, Series};
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
@@ -199,6 +200,12 @@ impl Source for StreamSource<'_> {
             return Err(rejection.reason);
         }
         self.service.sources.list_label_values(self.scope(lookup), label, metrics).await
+    }
+
+    async fn peek(&self, query: Query) -> Result<Vec<Series>, String> {
+        let Self { service, caller, ledger, stream, name, .. } = self;
+        let reader = Reader { ledger, who: &caller.actor.id, stream, source: name };
+        service.peek_series(reader, query).await
     }
 
     async fn submit(&self, key: &str, query: Query) -> Result<RunStarted, ApiError> {

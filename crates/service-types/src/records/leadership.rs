@@ -21,20 +21,14 @@ pub struct LeadershipParams {
     pub sum: String,
     /// The ID of the broker whose partitions the table lists in full.
     pub leader: String,
-    /// The evidence to rank brokers by.
+    /// The evidence to rank brokers by, which stored pins and findings may name.
     pub signal: String,
-    /// A second signal for judging a broker's state.
-    pub beside: String,
-    /// The evidence that maps broker IDs to addresses.
-    pub names: String,
     /// The evidence to plot over time.
     pub over: String,
     /// The evidence to compare with.
     pub with: String,
     /// The minute to compare with.
     pub then: String,
-    /// Rack or node assignments, if no label has them: `rack 1: a, b; rack 2: c`.
-    pub groups: String,
 }
 
 /// Explicitly selects no evidence for an optional parameter.
@@ -60,10 +54,6 @@ pub struct LeadershipPage {
     pub ended_with: Vec<AnyId>,
     /// Selectable evidence with leader counts.
     pub readings: Vec<Choice>,
-    /// Selectable evidence to rank brokers by.
-    pub signals: Vec<Choice>,
-    /// Selectable evidence with broker names.
-    pub names: Vec<Choice>,
     /// The page's sections. Empty until there is evidence with leader counts.
     pub sheets: Vec<LeadershipSection>,
     /// The stream of the selected evidence.
@@ -154,17 +144,26 @@ pub struct SectionChart {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeadershipQueryForm {
     pub stream: StreamKey,
-    /// `leaders`, `counts`, `partitions`, `names`, `follower`, `idle`, `queue`, `noleader`,
-    /// `followers`, `scrapes` or `moves`. `overview` adds the stall signals to `leaders`.
-    pub what: String,
-    /// A regular expression. Empty selects all topics.
+    /// A [`PartitionChoice`](kafka::PartitionChoice) as text. Empty selects the whole cluster.
     pub topics: String,
-    /// Restricts the topics to this consumer group's subscription; may be empty.
-    pub group: String,
     /// Additional label matchers, such as `strimzi_io_cluster="prod"`; may be empty.
     pub only: String,
     /// Empty queries only the minute in `to`.
     pub from: String,
     /// Defaults to now.
     pub to: String,
+    /// Whether to fetch the writes, the lag and single partitions too.
+    pub with_placement: bool,
+    /// The ID of the broker whose partitions to fetch, instead of some of each broker. May be empty.
+    pub leader: String,
+    /// The time at which `leader` leads them. Defaults to `to`.
+    pub minute: String,
+}
+
+impl LeadershipQueryForm {
+    /// Asks for the counts of the whole cluster.
+    pub fn new(stream: StreamKey, only: String, from: String, to: String) -> Self {
+        let (topics, leader, minute) = Default::default();
+        Self { stream, topics, only, from, to, with_placement: false, leader, minute }
+    }
 }

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use evidence::query::Query;
-use evidence::reading::Reason;
+use evidence::reading::{Reason, Series};
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::model::state::State;
@@ -49,6 +49,9 @@ pub trait Source: Sync {
         label: &str,
         metrics: &[String],
     ) -> Result<Vec<String>, Reason>;
+    /// Sends cheap PromQL whose answer shapes other queries, and is not recorded. The error says why
+    /// there is no complete answer.
+    async fn peek(&self, query: Query) -> Result<Vec<Series>, String>;
     /// Records and queues a query. `key` must differ between the queries of one request, and makes
     /// a retry harmless. It may be empty.
     async fn submit(&self, key: &str, query: Query) -> Result<RunStarted, ApiError>;
