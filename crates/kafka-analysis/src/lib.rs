@@ -7,15 +7,17 @@
 //! | Module | Job |
 //! |---|---|
 //! | [`leadership`] | Says which broker leads how many partitions, and which is lost or blocked |
+//! | [`placement`] | Lists the partitions of each leader, with their moves, writes and lag |
 //! | [`request_path`] | Finds the stage in which requests spend their time |
 //! | [`consumer_groups`] | Explains the lag of consumer groups |
-//! | [`answers`] | Adds the clear results of those three to the list of leads |
+//! | [`answers`] | Adds the clear results of those analyses to the list of leads |
 //! | [`clusters`] | Keeps the clusters of one source apart |
 
 pub mod answers;
 pub mod clusters;
 pub mod consumer_groups;
 pub mod leadership;
+pub mod placement;
 pub mod request_path;
 #[cfg(test)]
 mod test_store;

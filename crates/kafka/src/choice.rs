@@ -178,8 +178,14 @@ mod tests {
     fn a_query_says_what_it_counts() {
         let read = PartitionChoice::of_query;
         assert_eq!(read(r#"leader{job="kafka"}"#), Some(parse("*")));
-        assert_eq!(read(r#"leader{topic=~"a|b"} or stddev(leader{topic=~"a|b"})"#), Some(parse("a,b")));
-        assert_eq!(read(r#"leader{topic=~"a"} and lag{consumergroup="g"}"#), Some(parse("group:g")));
+        assert_eq!(
+            read(r#"leader{topic=~"a|b"} or stddev(leader{topic=~"a|b"})"#),
+            Some(parse("a,b"))
+        );
+        assert_eq!(
+            read(r#"leader{topic=~"a"} and lag{consumergroup="g"}"#),
+            Some(parse("group:g"))
+        );
         assert_eq!(read(r#"leader{topic!~"__.*"}"#), None);
         assert_eq!(read(r#"leader{topic="a"} or leader{topic="b"}"#), None);
     }

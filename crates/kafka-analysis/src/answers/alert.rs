@@ -20,6 +20,7 @@ pub struct AlertScope {
     pub is_about_lag: bool,
     pub(crate) is_about_leaders: bool,
     pub(crate) group: Option<String>,
+    pub(crate) topic: Option<String>,
 }
 
 impl AlertScope {
@@ -49,6 +50,7 @@ impl AlertScope {
             is_about_lag: text.contains("consumer") && names.iter().any(names_lag),
             is_about_leaders: text.contains("leader") || text.contains("imbalance"),
             group: GROUP_LABELS.iter().find_map(find).map(|(_, group)| group.clone()),
+            topic: find(&"topic").map(|(_, topic)| topic.clone()),
         }
     }
 }
