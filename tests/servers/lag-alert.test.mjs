@@ -31,7 +31,7 @@ const SAMPLES = [
   ...[0, 1].map((number) => partition("slowed", number, steady, changing(1))),
   ...[0, 1].map((number) => partition("burst", number, changing(20, ONSET_MINUTE, 56), changing(6))),
   partition("replayed", 0, steady, (minute) => steady(minute) - (minute < ONSET_MINUTE ? 0 : 9000)),
-  partition("behind", 0, (minute) => steady(minute) + 40, steady),
+  partition("trailing", 0, (minute) => steady(minute) + 40, steady),
   partition("idle", 0, () => 500, () => 500),
   partition("transactional", 0, () => 501, () => 500),
   partition("recovered", 0, steady, (minute) => steady(minute > 40 && minute < 45 ? 40 : minute)),
@@ -67,7 +67,7 @@ test("a partition that stopped is named, and the page leaves out the groups that
   assert.match(overview, /Total lag \(consumer group billing\)/);
   assert.match(summary, /On billing-jobs-0, where billing lags, writes stayed near 4\/s, and commits, normally 4\/s, have stood still since 1 Oct 2026 10:52:\d\d UTC \(E-\d+\)\./);
   assert.match(summary, /where staggered lags.* Lag has also built up in 2 more groups\./);
-  assert.doesNotMatch(summary, /behind|idle|transactional|recovered/);
+  assert.doesNotMatch(summary, /trailing|idle|transactional|recovered/);
 });
 
 test("a partition that stopped later counts with the others", async (context) => {

@@ -1,14 +1,20 @@
 //! The Consumer groups page, from kafka_exporter's metrics or from CLI output.
 
 pub(super) mod answer;
+mod concentration;
+mod delay;
 mod exporter;
 mod flow;
 mod lag_title;
+mod leaders;
 mod live;
 mod offsets;
 mod present;
 mod proof;
 mod queries;
+#[cfg(test)]
+mod tests;
+mod trends;
 
 pub use lag_title::title_lag;
 pub use live::LiveQueries;
@@ -26,7 +32,7 @@ use evidence::display::format_value;
 use evidence::time::Micros;
 use file_readers::files::readers::groups::Group;
 use file_readers::files::report::Report;
-use flow::{Comparison, Flow};
+use flow::Comparison;
 use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Pin;
@@ -40,6 +46,7 @@ use service_types::consumer_groups::{
 use service_types::error::ApiError;
 use service_types::records::{Choice, RunStarted};
 use std::cmp::Reverse;
+use trends::{Snapshot, Trends};
 use views::chip::chip;
 use views::proof::Proof;
 
@@ -53,7 +60,7 @@ struct Reading {
     id: EvidenceId,
     at: Micros,
     origin: &'static str,
-    groups: Vec<Group>,
+    snapshot: Snapshot,
     /// Whether a partition without a committed offset really has none.
     shows_commits: bool,
     /// A sentence that qualifies a member count of zero; may be empty.
@@ -126,13 +133,31 @@ pub async fn analyze(
     page.params.of = id.to_string();
     match read_groups(context, record).await {
         Ok(reading) => {
-            let requested = reading.groups.iter().find(|group| group.name == params.group);
-            if let Some(group) = requested.or(reading.groups.first()) {
+            let groups = &reading.snapshot.groups;
+            if let Some(furthest_behind) = groups.first() {
+                let requested = groups.iter().find(|group| group.name == params.group);
+                let group = requested.unwrap_or(furthest_behind);
                 page.params.group.clone_from(&group.name);
-                let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
+                let offsets = find_offsets(state, &reading);
+                let trends = match offsets {
+                    Some(offsets) => {
+                        read_trends(
+                            context.evidence(),
+                            offsets,
+                            &reading.snapshot,
+                            reading.at,
+                            onset(state),
+                        )
+                        .await
+                    }
+                    None => Trends::default(),
+                };
+                let mut snapshot =
+                    reading.to_snapshot(record.stream.clone(), group, &trends.delays);
                 let peak = describe_peak(context, history, &reading).await;
-                let offsets = describe_offsets(context, &reading).await;
-                for sentence in offsets.into_iter().chain(peak) {
+                for sentence in
+                    trends.describe(&furthest_behind.name, offsets).into_iter().chain(peak)
+                {
                     snapshot.summary.push(' ');
                     snapshot.summary.push_str(&sentence);
                 }
@@ -186,40 +211,35 @@ async fn describe_peak(
     let (id, impact) = (history?, find_impact(context.evidence().state()));
     let read = move |blob: BlobContent<'_>| exporter::find_peak(blob, impact);
     let (group, at, lag) = context.evidence().parse(id, read).await.ok()?;
-    let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
+    let shown = reading.snapshot.groups.first().and_then(Group::total_lag).unwrap_or(0);
     (lag > shown as f64).then(|| {
         let (lag, at) = (format_value(lag, ""), at.day_time());
         format!("Peak total lag: {group} ({lag}) at {at} UTC, from {id}.")
     })
 }
 
-/// What the offsets did up to the time of the reading, from the newest evidence of that time.
-async fn describe_offsets(context: &dyn Context, reading: &Reading) -> Vec<String> {
-    let (store, at) = (context.evidence(), reading.at);
-    let state = store.state();
+/// The newest evidence of the offsets at the time of the reading.
+fn find_offsets(state: &State, reading: &Reading) -> Option<EvidenceId> {
     let others = find_other_clusters(state, reading.id);
     let is_usable = |id: EvidenceId| is_active(state, id) && !others.contains(&id);
-    let newest = (state.primary_evidence_except_checks())
-        .rfind(|record| offsets::covers(record, at) && is_usable(record.id))
-        .map(|record| record.id);
-    let Some(id) = newest else { return Vec::new() };
-    let flows = read_flows(store, id, &reading.groups, at, onset(state)).await;
-    flow::describe_flows(&flows, Some(id))
+    (state.primary_evidence_except_checks())
+        .rfind(|record| offsets::covers(record, reading.at) && is_usable(record.id))
+        .map(|record| record.id)
 }
 
 /// Empty if the evidence of the offsets cannot be read.
-async fn read_flows(
+async fn read_trends(
     store: &dyn EvidenceStore,
     id: EvidenceId,
-    groups: &[Group],
+    snapshot: &Snapshot,
     at: Micros,
     onset: Option<Micros>,
-) -> Vec<Flow> {
-    let groups = groups.to_vec();
+) -> Trends {
+    let snapshot = snapshot.clone();
     let read = move |blob: BlobContent<'_>| {
         let (query, series) = series_of(blob)?;
         let comparison = Comparison { at, onset, step_secs: step_of(&query)?.into() };
-        Some(flow::list_flows(&series, &groups, comparison))
+        Some(Trends::measure(&series, &snapshot, comparison))
     };
     store.parse(id, read).await.unwrap_or_default()
 }
@@ -235,19 +255,24 @@ async fn read_groups(context: &dyn Context, record: &Evidence) -> Result<Reading
         let analysis = context.analyze_file(id).await?;
         let Report::Groups(output) = &analysis.report else { return Err(ApiError::Missing) };
         let captured = captured_at(state, record);
+        let warnings = [output.errors.clone(), analysis.warnings.clone()].concat();
         Reading {
             id,
             at: captured.unwrap_or(record.recorded.at),
             origin: captured.map_or("CLI output, dated when it was added", |_| "CLI output"),
-            groups: output.groups.clone(),
+            snapshot: Snapshot {
+                groups: output.groups.clone(),
+                omits_partitions: !warnings.is_empty(),
+                ..Snapshot::default()
+            },
             shows_commits: true,
             member_caveat: "",
-            warnings: [output.errors.clone(), analysis.warnings.clone()].concat(),
+            warnings,
         }
     };
     reading.warnings.sort();
     reading.warnings.dedup();
-    reading.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
+    reading.snapshot.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
     Ok(reading)
 }
 

@@ -14,8 +14,10 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
+use kafka::PartitionChoice;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
+use leptos_router::location::Url;
 use service_types::consumer_groups::{ConsumerGroupsPage, GroupsSnapshot};
 use service_types::error::ApiError;
 use views::chip::Chips;
@@ -42,7 +44,12 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
         }
         .into_any()
     };
+    let live_choice = followed.select(|reading| reading.choice.clone());
+    let stored_choice = select_part(data, |data| {
+        data.snapshot.as_ref().map(|_| PartitionChoice::Group(data.params.group.clone()))
+    });
     let buttons = view! {
+        {move || link_leadership(page, &live_choice.get().or_else(|| stored_choice.get())?)}
         {move || snapshot.read().as_ref().filter(|_| followed.shows_stored.get()).map(suggest_finding)}
         {write_button("Import CLI output", "kafka-import", &[("page", "groups")])}
         {query_button(page, "query-consumer-groups", QUESTION)}
@@ -79,6 +86,14 @@ fn form(data: RwSignal<ConsumerGroupsPage>) -> AnyView {
         group => format!("{group}: change group or evidence"),
     });
     selection_form(summary, false, fields.into_any())
+}
+
+fn link_leadership(page: PageContext, choice: &PartitionChoice) -> Option<AnyView> {
+    let text = format!("Leaders of {}", choice.group()?);
+    // The server and the browser differ in whether they escape hyphens.
+    let topics = Url::escape(&choice.to_string()).replace("%2D", "-");
+    let url = page.path(&format!("leadership?topics={topics}"));
+    Some(view! { <a href=url>{text}</a> }.into_any())
 }
 
 fn suggest_finding(snapshot: &GroupsSnapshot) -> AnyView {

@@ -5,6 +5,7 @@ use evidence::query::dsl::bucket_secs;
 use evidence::query::promql::context::has_context;
 use evidence::query::{Query, QuerySpec, promql, query_title};
 use evidence::reading::{Data, Outcome, Reading, Series, reduce};
+use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window, capture_time};
 use kafka::reduce_to_measurement;
 use ledger::id::EvidenceId;
@@ -24,11 +25,13 @@ pub fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
     (run.query.ask.is_promql() && has_data).then_some((&run.query, answered.summary.series))
 }
 
-/// Whether the evidence maps brokers to addresses.
+/// Whether the evidence maps brokers to addresses. A snapshot of consumer groups does so only for its
+/// own page, since it is large and measures something else.
 pub fn is_broker_info(record: &Evidence) -> bool {
     const METRIC: &str = "kafka_broker_info";
     query_of(record).map(|(query, _)| query.ask.text()).is_some_and(|text| {
         text.contains(METRIC)
+            && !text.contains(GroupExporter::STANDARD.members)
             && promql::metric_names(text).iter().any(|name| name.ends_with(METRIC))
     })
 }

@@ -1,14 +1,14 @@
 //! The group that a first look names: the one whose lag has alerted, or else one that stopped around
 //! the onset.
 
-use super::flow::{Flow, find_lag_limit, find_median};
-use super::{NAME, exporter, read_flows};
+use super::flow::{find_lag_limit, find_median};
+use super::trends::{Snapshot, Trends};
+use super::{NAME, exporter, read_trends};
 use crate::answers::{Fault, Line, Look, cite};
 use analysis::framework::selection::series_of;
 use evidence::display::format_value;
 use evidence::reading::Series;
 use evidence::time::Micros;
-use file_readers::files::readers::groups::Group;
 use url::form_urlencoded;
 
 /// A lag that has not reached its peak for this long has stopped growing, whatever the scrape interval.
@@ -32,8 +32,8 @@ pub(crate) async fn find_line(look: Look<'_>) -> Option<Line> {
         return None;
     }
     let reading = look.store.parse(snapshot, |blob| exporter::read(blob, None)).await;
-    let groups = reading.map(|reading| reading.groups).unwrap_or_default();
-    let flows = list_flows_at(look, &groups, look.window.end).await;
+    let groups = reading.map(|reading| reading.snapshot).unwrap_or_default();
+    let Trends { flows, concentrations, .. } = read_trends_at(look, &groups, look.window.end).await;
     let find_stop = |group: &str| flows.iter().find(|flow| flow.group == group)?.stop;
     let around_onset = look.earliest_onset()..=look.latest_onset();
     rises.retain(|rise| {
@@ -48,7 +48,8 @@ pub(crate) async fn find_line(look: Look<'_>) -> Option<Line> {
     let stop = find_stop(group);
     // What the offsets did after the peak does not account for the lag.
     let is_past = stop.is_none() && peak_at.plus_secs(PAST_PEAK_SECS) < look.window.end;
-    let flows = if stop.is_some() { flows } else { list_flows_at(look, &groups, peak_at).await };
+    let flows =
+        if stop.is_some() { flows } else { read_trends_at(look, &groups, peak_at).await.flows };
     let flow = flows.into_iter().find(|flow| flow.group == group);
 
     let name: String = form_urlencoded::byte_serialize(group.as_bytes()).collect();
@@ -61,9 +62,14 @@ pub(crate) async fn find_line(look: Look<'_>) -> Option<Line> {
         }
         sentences.push(cite(text, offsets, &page));
     }
-    let [usual, peak] = [usual, peak].map(|lag| format_value(lag.round(), ""));
-    let total = format!("The group's total lag rose to {peak} messages, from {usual}");
-    sentences.push(cite(total, history, &page));
+    // The sentence about a leader has the total too, and a third one would not fit the overview.
+    if let Some(concentration) = concentrations.get(group) {
+        sentences.insert(0, cite(concentration.describe(), snapshot, &page));
+    } else {
+        let [usual, peak] = [usual, peak].map(|lag| format_value(lag.round(), ""));
+        let total = format!("The group's total lag rose to {peak} messages, from {usual}");
+        sentences.push(cite(total, history, &page));
+    }
     let objects = flow.as_ref().map(|flow| flow.list_objects()).unwrap_or_default();
     let title = flow.and_then(|flow| flow.write_title());
     Some(Line {
@@ -79,9 +85,9 @@ pub(crate) async fn find_line(look: Look<'_>) -> Option<Line> {
 }
 
 /// Empty if the exporter has no offsets.
-async fn list_flows_at(look: Look<'_>, groups: &[Group], at: Micros) -> Vec<Flow> {
-    let Some(offsets) = look.find_query(NAME, "offsets") else { return Vec::new() };
-    read_flows(look.store, offsets, groups, at, Some(look.window.start)).await
+async fn read_trends_at(look: Look<'_>, snapshot: &Snapshot, at: Micros) -> Trends {
+    let Some(offsets) = look.find_query(NAME, "offsets") else { return Trends::default() };
+    read_trends(look.store, offsets, snapshot, at, Some(look.window.start)).await
 }
 
 /// `None` unless the lag has clearly grown since `start`.

@@ -1,6 +1,8 @@
 //! Reads consumer groups from the series of kafka_exporter, KMinion, OpenTelemetry or Amazon MSK.
 
 use super::Reading;
+use super::leaders::Leaders;
+use super::trends::Snapshot;
 use analysis::framework::registry::BlobContent;
 use analysis::framework::selection::{keep_within, query_of, series_of};
 use evidence::query::{QuerySpec, promql};
@@ -8,6 +10,7 @@ use evidence::reading::{Data, Series};
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};
 use file_readers::files::readers::groups::{Group, PartitionOffset};
+use kafka::placement::is_placement_query;
 use ledger::model::state::{Evidence, EvidenceKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,8 +25,9 @@ type Key<'a> = (&'a str, Option<(&'a str, u32)>);
 /// Whether the evidence selects the exporter's series without aggregating them.
 pub(super) fn is_snapshot(record: &Evidence) -> bool {
     let EvidenceKind::Run(run) = &record.what else { return false };
-    let first = run.query.ask.text().trim_start().split(['{', '(', ' ', '\n']).next();
-    first.and_then(find_exporter).is_some()
+    let text = run.query.ask.text();
+    let first = text.trim_start().split(['{', '(', ' ', '\n']).next();
+    first.and_then(find_exporter).is_some() && !is_placement_query(text)
 }
 
 /// The exporter that has this metric of lag or members, which a source may have given a prefix.
@@ -51,6 +55,7 @@ pub(super) fn is_history(record: &Evidence) -> bool {
     // A range selector would make it a rate of change.
     text.starts_with("sum")
         && !text.contains('[')
+        && !is_placement_query(text)
         && matches!(promql::metric_names(text).as_slice(), [name] if find_lag_exporter(name).is_some())
 }
 
@@ -103,7 +108,7 @@ pub(super) fn read(blob: BlobContent<'_>, impact: Option<Window>) -> Option<Read
     let (id, text) = (blob.record.id, query.ask.text());
     let exporter = find_lag_exporter(text)
         .or_else(|| promql::metric_names(text).iter().find_map(|name| find_exporter(name)))?;
-    let Exported { at, groups, shows_commits, member_caveat, conflict } =
+    let Exported { at, mut snapshot, shows_commits, member_caveat, conflict } =
         read_series(series, exporter, impact)?;
     let omissions = response.truncated.iter().chain(&response.missing);
     let mut warnings: Vec<String> =
@@ -115,14 +120,23 @@ pub(super) fn read(blob: BlobContent<'_>, impact: Option<Window>) -> Option<Read
     {
         warnings.push(format!("{id} selects only some partitions, so totals may be higher."));
     }
+    snapshot.omits_partitions = !warnings.is_empty();
     warnings.extend(conflict);
-    Some(Reading { id, at, origin: exporter.name, groups, shows_commits, member_caveat, warnings })
+    Some(Reading {
+        id,
+        at,
+        origin: exporter.name,
+        snapshot,
+        shows_commits,
+        member_caveat,
+        warnings,
+    })
 }
 
 /// The part of a [`Reading`] that follows from the series alone.
 pub(super) struct Exported {
     pub at: Micros,
-    pub groups: Vec<Group>,
+    pub snapshot: Snapshot,
     pub shows_commits: bool,
     pub member_caveat: &'static str,
     /// A warning that exporters disagree.
@@ -141,7 +155,11 @@ pub(super) fn read_series(
     let offsets = exporter.offset.map(read_values).unwrap_or_default();
     Some(Exported {
         at,
-        groups: build_groups(&lags, &offsets, &members),
+        snapshot: Snapshot {
+            groups: build_groups(&lags, &offsets, &members),
+            leaders: Leaders::read(series, at),
+            omits_partitions: false,
+        },
         shows_commits: !offsets.is_empty(),
         member_caveat: if *exporter == GroupExporter::STANDARD { MEMBER_CAVEAT } else { "" },
         conflict: has_conflicts

@@ -8,17 +8,13 @@
 
 mod wording;
 
-pub(super) use wording::describe_flows;
-
-use super::offsets::{self, IDLE_LAG, Partition, Rates};
-use evidence::reading::Series;
+use super::offsets::{IDLE_LAG, Partition, Rates, has_unread_lag};
 use evidence::time::{Micros, Window};
 use evidence::values::statistics::median;
 use file_readers::files::readers::groups::Group;
-use std::collections::BTreeSet;
 
 /// Lag swings by less than this factor between two commits.
-const MIN_GROWTH: f64 = 3.0;
+pub(super) const MIN_GROWTH: f64 = 3.0;
 /// A lag that has been above its usual level for this long is more than one batch.
 const MIN_RAISED_SECS: i64 = 30;
 /// With the longest usual scrape interval, a minute, even a moving offset repeats for that long.
@@ -42,7 +38,7 @@ pub(super) struct Comparison {
 
 impl Comparison {
     /// The last two minutes, or one if the incident is younger than that.
-    fn find_recent(self) -> Window {
+    pub fn find_recent(self) -> Window {
         let start = self.at.plus_secs(-2 * MINUTE_SECS);
         let is_young = self.onset.is_some_and(|onset| (start..self.at).contains(&onset));
         Window {
@@ -81,27 +77,17 @@ pub(super) struct Flow {
     pub group: String,
     pub stop: Option<Stop>,
     /// Such as `orders-3`.
-    partitions: Vec<String>,
+    pub partitions: Vec<String>,
     /// Set if they all belong to one topic.
-    topic: Option<String>,
+    pub topic: Option<String>,
     /// Whether messages also wait on partitions whose offsets were not read.
-    is_partial: bool,
+    pub is_partial: bool,
     writes: Option<Change>,
     commits: Option<Change>,
     /// Their share of the topic's writes, if they are only some of its partitions.
     share: Option<Change>,
     /// By how many messages the committed offsets moved back, if that accounts for most of the lag.
     rewound: Option<f64>,
-}
-
-/// The groups that lag, in the order of `groups`, but with those that have stopped first. `series` is the
-/// result of [`offsets::write_query`], and `groups` is a snapshot of all partitions.
-pub(super) fn list_flows(series: &[Series], groups: &[Group], comparison: Comparison) -> Vec<Flow> {
-    let read = offsets::read(series, comparison.step_secs, comparison.at);
-    let measure = |group: &Group| measure_flow(group, read.get(group.name.as_str())?, comparison);
-    let mut flows: Vec<Flow> = groups.iter().filter_map(measure).collect();
-    flows.sort_by_key(|flow| flow.stop.is_none());
-    flows
 }
 
 /// The lag above which it has clearly grown from `usual`.
@@ -113,7 +99,12 @@ pub(super) fn find_median(values: impl Iterator<Item = f64>) -> Option<f64> {
     median(&mut values.collect::<Vec<f64>>())
 }
 
-fn measure_flow(group: &Group, read: &[Partition<'_>], comparison: Comparison) -> Option<Flow> {
+/// `None` if the group does not lag. `group` lists all of its partitions, and `read` has the offsets of some.
+pub(super) fn measure_flow(
+    group: &Group,
+    read: &[Partition<'_>],
+    comparison: Comparison,
+) -> Option<Flow> {
     let (baseline, recent) = (comparison.find_baseline(read), comparison.find_recent());
     let stop = find_stop(read, comparison.step_secs);
     let has_stopped = |partition: &Partition<'_>| {
@@ -220,12 +211,4 @@ fn list_whole_topic<'a>(
     let count = group.partitions.iter().filter(|partition| partition.topic == topic).count();
     let partitions: Vec<_> = read.iter().filter(|partition| partition.topic == topic).collect();
     (partitions.len() >= count).then_some(partitions)
-}
-
-fn has_unread_lag(group: &Group, read: &[Partition<'_>]) -> bool {
-    let names: BTreeSet<String> = read.iter().map(Partition::name).collect();
-    group.partitions.iter().any(|partition| {
-        partition.lag.is_some_and(|lag| lag as f64 > IDLE_LAG)
-            && !names.contains(&format!("{}-{}", partition.topic, partition.partition))
-    })
 }

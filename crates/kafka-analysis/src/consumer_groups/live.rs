@@ -1,12 +1,13 @@
 //! Reads the consumer groups of the present, and draws them for their page.
 
 use super::exporter::{Exported, find_peak_in, read_series};
-use super::flow::{Comparison, describe_flows, list_flows};
+use super::flow::Comparison;
 use super::present::{
     MAX_BARS, describe_lag, describe_worst_partition, group_table, list_bars, list_problems,
     partition_table,
 };
 use super::queries::{Queries, write_queries};
+use super::trends::Trends;
 use analysis::framework::selection::step_of;
 use charts::inline::BarChart;
 use charts::{Chart, ChartParams};
@@ -15,6 +16,7 @@ use evidence::query::Query;
 use evidence::query::promql::has_matcher_on;
 use evidence::reading::{Data, Series};
 use evidence::time::{Micros, Window};
+use kafka::PartitionChoice;
 use service_types::kafka_readings::{DrawnChart, PageReading};
 use std::cmp::Reverse;
 
@@ -48,24 +50,29 @@ impl LiveQueries {
         history: Vec<Series>,
         onset: Micros,
     ) -> Option<PageReading> {
-        let Exported { at, mut groups, shows_commits, member_caveat, conflict } =
+        let Exported { at, mut snapshot, shows_commits, member_caveat, conflict } =
             read_series(snapshot, self.0.exporter, None)?;
-        groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
+        snapshot.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
+        let labels = [self.0.exporter.topic_label, self.0.exporter.partition_label];
+        snapshot.omits_partitions =
+            labels.iter().any(|label| has_matcher_on(&self.0.snapshot, label));
+        let groups = &snapshot.groups;
         let furthest_behind = groups.first()?;
         let (offsets, lags): (Vec<_>, Vec<_>) =
             history.into_iter().partition(|one| one.label("partition").is_some());
         let comparison = Comparison { at, onset: Some(onset), step_secs: step_of(query)?.into() };
-        let flows = list_flows(&offsets, &groups, comparison);
+        let trends = Trends::measure(&offsets, &snapshot, comparison);
 
         let mut reading = PageReading {
             at,
-            headline: describe_lag(&groups),
-            has_warning: flows.iter().any(|flow| flow.stop.is_some())
+            headline: describe_lag(groups),
+            choice: PartitionChoice::Group(furthest_behind.name.clone()),
+            has_warning: trends.flows.iter().any(|flow| flow.stop.is_some())
                 || furthest_behind.total_lag().is_none(),
             ..PageReading::default()
         };
         reading.caveats.extend(describe_worst_partition(furthest_behind));
-        reading.caveats.extend(describe_flows(&flows, None));
+        reading.caveats.extend(trends.describe(&furthest_behind.name, None));
         if let Some((group, peak_at, lag)) = find_peak_in(&lags, Window::new(onset, at)) {
             let is_past = lag > furthest_behind.total_lag().unwrap_or(0) as f64;
             // The worst moment may lie before a history that does not reach back to the onset.
@@ -80,20 +87,21 @@ impl LiveQueries {
                 }),
             );
         }
-        reading.caveats.extend(list_problems(&groups, shows_commits, member_caveat));
+        reading.caveats.extend(list_problems(groups, shows_commits, member_caveat));
         reading.caveats.extend(conflict);
-        let labels = [self.0.exporter.topic_label, self.0.exporter.partition_label];
-        if labels.iter().any(|label| has_matcher_on(&self.0.snapshot, label)) {
+        if snapshot.omits_partitions {
             let caveat = "The label filter selects only some partitions, so totals may be higher.";
             reading.caveats.push(caveat.to_owned());
         }
 
-        let bars = list_bars(&groups, |group| Some(group.total_lag()? as f64));
+        let bars = list_bars(groups, |group| Some(group.total_lag()? as f64));
         let bars = BarChart { title: "Lag per group".to_owned(), bars, ..BarChart::default() };
         reading.charts.push(DrawnChart { html: bars.to_rows(MAX_BARS), title: bars.title });
         reading.charts.extend(draw_lags(query, lags));
-        reading.tables =
-            vec![group_table(&groups, shows_commits), partition_table(furthest_behind)];
+        reading.tables = vec![
+            group_table(groups, shows_commits, &trends.delays),
+            partition_table(furthest_behind, &snapshot.leaders),
+        ];
         reading.tables.retain(|table| table.total_rows > 0);
         Some(reading)
     }

@@ -7,8 +7,10 @@ use analysis::framework::selection::{query_of, step_of};
 use evidence::reading::Series;
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};
+use file_readers::files::readers::groups::Group;
+use kafka::placement::is_placement_query;
 use ledger::model::state::Evidence;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A transaction's marker leaves a lag of 1 on an idle partition, however well it is consumed.
 pub(super) const IDLE_LAG: f64 = 1.0;
@@ -43,6 +45,7 @@ pub(super) fn covers(record: &Evidence, at: Micros) -> bool {
     let mut offsets = GroupExporter::ALL.iter().filter_map(|exporter| exporter.offset);
     offsets.any(|offset| text.contains(offset))
         && text.contains(&format!(" topk({MAX_PARTITIONS}, max by {PARTITION} ("))
+        && !is_placement_query(text)
         && (query.window.start..=query.window.end.plus_secs(step_secs.into())).contains(&at)
 }
 
@@ -55,6 +58,11 @@ pub(super) struct Sample {
 }
 
 impl Sample {
+    /// The partition's end offset.
+    pub fn end(&self) -> Option<f64> {
+        Some(self.committed + self.lag?)
+    }
+
     fn has_backlog(&self) -> bool {
         self.lag.is_none_or(|lag| lag > IDLE_LAG)
     }
@@ -85,11 +93,15 @@ impl Partition<'_> {
         self.samples.iter().filter(within).filter_map(|sample| sample.lag)
     }
 
+    pub(crate) fn list_until(&self, at: Micros) -> &[Sample] {
+        let count = self.samples.partition_point(|sample| sample.at <= at);
+        self.samples.get(..count).unwrap_or_default()
+    }
+
     /// The samples of a period, from the last one that is not after its start.
     fn select(&self, period: Window) -> &[Sample] {
-        let count_until = |time: Micros| self.samples.partition_point(|sample| sample.at <= time);
-        let first = count_until(period.start).saturating_sub(1);
-        self.samples.get(first..count_until(period.end)).unwrap_or_default()
+        let first = self.list_until(period.start).len().saturating_sub(1);
+        self.list_until(period.end).get(first..).unwrap_or_default()
     }
 
     /// `None` without the lag, or with fewer than two samples. A step back is no commit.
@@ -97,7 +109,7 @@ impl Partition<'_> {
         let samples = self.select(period);
         let [first, .., last] = samples else { return None };
         let secs = (last.at.secs() - first.at.secs()) as f64;
-        let written = (last.committed + last.lag?) - (first.committed + first.lag?);
+        let written = last.end()? - first.end()?;
         let committed = last.committed - first.committed + self.count_rewound(period);
         (secs > 0.0)
             .then(|| Rates { written: written.max(0.0) / secs, committed: committed / secs })
@@ -190,4 +202,13 @@ fn join_samples(offsets: &Series, lags: Option<&Series>, until: Micros) -> Vec<S
             Some(Sample { at: point.at, committed: point.value.value(), lag })
         })
         .collect()
+}
+
+/// Whether messages wait on a partition of the group that is not among `read`.
+pub(super) fn has_unread_lag(group: &Group, read: &[Partition<'_>]) -> bool {
+    let names: BTreeSet<String> = read.iter().map(Partition::name).collect();
+    group.partitions.iter().any(|partition| {
+        partition.lag.is_some_and(|lag| lag as f64 > IDLE_LAG)
+            && !names.contains(&format!("{}-{}", partition.topic, partition.partition))
+    })
 }

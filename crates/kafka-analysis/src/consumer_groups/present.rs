@@ -1,5 +1,7 @@
 //! The summary, charts and tables of the Consumer groups page.
 
+use super::delay::Delay;
+use super::leaders::Leaders;
 use super::{GROUPS_VIEW, Reading};
 use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
@@ -11,33 +13,43 @@ use ledger::model::event::Pin;
 use service_types::charts::{ChartCard, ChartLinks};
 use service_types::consumer_groups::{GroupsSnapshot, GroupsTable};
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 pub(super) const MAX_BARS: usize = 10;
 const MAX_ROWS: usize = 200;
 const MAX_NAMED_GROUPS: usize = 3;
 
 impl Reading {
-    pub(super) fn to_snapshot(&self, stream: StreamKey, selected: &Group) -> GroupsSnapshot {
+    pub(super) fn to_snapshot(
+        &self,
+        stream: StreamKey,
+        selected: &Group,
+        delays: &BTreeMap<String, Delay>,
+    ) -> GroupsSnapshot {
         let tables = [
-            self.group_table(),
+            group_table(&self.snapshot.groups, self.shows_commits, delays),
             member_table(selected),
             topic_table(selected),
-            partition_table(selected),
+            partition_table(selected, &self.snapshot.leaders),
         ];
         GroupsSnapshot {
             evidence: self.id,
             stream,
             summary: self.summarize(),
             charts: self.charts(),
-            names: self.groups.iter().map(|group| group.name.clone()).collect(),
+            names: self.snapshot.groups.iter().map(|group| group.name.clone()).collect(),
             tables: tables.into_iter().filter(|table| table.total_rows > 0).collect(),
         }
     }
 
     fn summarize(&self) -> String {
-        let mut sentences = vec![describe_lag(&self.groups)];
-        sentences.extend(self.groups.first().and_then(describe_worst_partition));
-        sentences.extend(list_problems(&self.groups, self.shows_commits, self.member_caveat));
+        let mut sentences = vec![describe_lag(&self.snapshot.groups)];
+        sentences.extend(self.snapshot.groups.first().and_then(describe_worst_partition));
+        sentences.extend(list_problems(
+            &self.snapshot.groups,
+            self.shows_commits,
+            self.member_caveat,
+        ));
         format!("{} UTC, from {}. {}", self.at.day_time(), self.origin, sentences.join(" "))
     }
 
@@ -62,7 +74,7 @@ impl Reading {
         title: &str,
         value: impl Fn(&Group) -> Option<f64>,
     ) -> Option<ChartCard> {
-        let bars = list_bars(&self.groups, value);
+        let bars = list_bars(&self.snapshot.groups, value);
         let (id, highest) = (self.id, bars.first()?);
         let links = ChartLinks {
             pin: Pin { evidence: id, view: format!("{GROUPS_VIEW}{view}") },
@@ -79,10 +91,6 @@ impl Reading {
                 .to_rows(MAX_BARS),
             ..ChartCard::new(title, links)
         })
-    }
-
-    pub(super) fn group_table(&self) -> GroupsTable {
-        group_table(&self.groups, self.shows_commits)
     }
 }
 
@@ -154,8 +162,13 @@ pub(super) fn list_bars(groups: &[Group], value: impl Fn(&Group) -> Option<f64>)
     bars
 }
 
-pub(super) fn group_table(groups: &[Group], shows_commits: bool) -> GroupsTable {
+pub(super) fn group_table(
+    groups: &[Group],
+    shows_commits: bool,
+    delays: &BTreeMap<String, Delay>,
+) -> GroupsTable {
     let row = |group: &Group| {
+        let delay = delays.get(&group.name);
         let has_offsets = !group.partitions.is_empty();
         vec![
             Cell::Text(group.name.clone()),
@@ -166,6 +179,8 @@ pub(super) fn group_table(groups: &[Group], shows_commits: bool) -> GroupsTable 
             number(group.max_lag()),
             number((has_offsets && shows_commits).then(|| group.missing_commits())),
             number(has_offsets.then(|| group.negative_lag())),
+            number(delay.map(|delay| delay.secs)),
+            number(delay.and_then(|delay| Some(delay.change?.secs_per_minute))),
         ]
     };
     let headings = [
@@ -177,6 +192,8 @@ pub(super) fn group_table(groups: &[Group], shows_commits: bool) -> GroupsTable 
         "Highest lag",
         "Missing commits",
         "Negative lag",
+        "Seconds behind",
+        "Change, s a minute",
     ];
     build_table("Groups".to_owned(), &headings, groups.iter().map(row))
 }
@@ -203,7 +220,7 @@ pub(super) fn member_table(group: &Group) -> GroupsTable {
 }
 
 /// Missing commits and negative lag come first, then the most lag.
-pub(super) fn partition_table(group: &Group) -> GroupsTable {
+pub(super) fn partition_table(group: &Group, leaders: &Leaders) -> GroupsTable {
     let mut partitions: Vec<_> = group.partitions.iter().collect();
     partitions.sort_by_key(|partition| partition.lag.filter(|lag| *lag >= 0).map(Reverse));
     let rows = partitions.into_iter().map(|partition| {
@@ -213,9 +230,10 @@ pub(super) fn partition_table(group: &Group) -> GroupsTable {
             number(partition.committed),
             number(partition.end),
             number(partition.lag),
+            text(leaders.find_name(partition)),
         ]
     });
-    let headings = ["Partition", "Member", "Committed offset", "End offset", "Lag"];
+    let headings = ["Partition", "Member", "Committed offset", "End offset", "Lag", "Leader"];
     build_table(format!("Partitions of {}", group.name), &headings, rows)
 }
 

@@ -1,6 +1,7 @@
 //! The rows of the Consumer groups page that prove a claim.
 
-use super::present::{member_table, partition_table};
+use super::present::{group_table, member_table, partition_table};
+use super::trends::Snapshot;
 use super::{NAME, Reading, exporter, read_groups};
 use analysis::framework::proofs::{
     MAX_CITED_ROWS, TitledTable, Wording, find_settings, list_cited,
@@ -10,6 +11,7 @@ use evidence::query::promql;
 use ledger::claim::Claim;
 use ledger::model::state::{Evidence, State};
 use service_types::consumer_groups::GroupsTable;
+use std::collections::BTreeMap;
 use views::proof::{Proof, ProofContent, TableProof};
 
 /// The snapshot that the claim rests on. A query of one metric has a chart of its own, so it counts
@@ -41,16 +43,19 @@ pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof>
 /// The partitions or members that the claim names, or else the groups. `selected` is the group that
 /// the page showed; may be empty.
 fn choose_table(reading: &Reading, wording: &Wording, selected: &str) -> TitledTable {
-    let named = reading.groups.iter().find(|group| wording.mentions(&group.name));
-    let group = named.or_else(|| reading.groups.iter().find(|group| group.name == selected));
-    let details = group.into_iter().flat_map(|group| [partition_table(group), member_table(group)]);
+    let Snapshot { groups, leaders, .. } = &reading.snapshot;
+    let named = groups.iter().find(|group| wording.mentions(&group.name));
+    let group = named.or_else(|| groups.iter().find(|group| group.name == selected));
+    let details =
+        group.into_iter().flat_map(|group| [partition_table(group, leaders), member_table(group)]);
     for GroupsTable { title, table, .. } in details {
         let mut detailed = TitledTable::new(&title, &table);
         if mark_named_rows(&mut detailed.table, |name| wording.mentions(name)) {
             return detailed;
         }
     }
-    let mut groups = TitledTable::new("Consumer groups", &reading.group_table().table);
+    let table = group_table(groups, reading.shows_commits, &BTreeMap::new()).table;
+    let mut groups = TitledTable::new("Consumer groups", &table);
     if !mark_named_rows(&mut groups.table, |name| wording.mentions(name)) {
         mark_named_rows(&mut groups.table, |name| name == selected);
     }

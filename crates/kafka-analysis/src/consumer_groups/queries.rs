@@ -1,5 +1,6 @@
 //! Queries an exporter's consumer group metrics.
 
+use super::leaders;
 use super::offsets::{self, Vectors};
 use crate::clusters::check_one_cluster;
 use crate::list_metric_names;
@@ -71,6 +72,10 @@ pub(super) fn write_queries(names: &[String], matchers: &str) -> Option<Queries>
         let last_lag = add_standard_labels(format!("{} @ end()", select(exporter.lag)), exporter);
         let vectors = Vectors { committed: &committed, lag: &lag, last_lag: &last_lag };
         offsets = Some(offsets::write_query(&vectors));
+    }
+    if *exporter == GroupExporter::STANDARD {
+        let exists = |name: &str| names.contains(&format!("{prefix}{name}"));
+        snapshot.extend(leaders::write_operands(|name| exists(name).then(|| select(name))));
     }
     let lag_metric = format!("{prefix}{}", exporter.lag);
     Some(Queries { exporter, lag_metric, history, offsets, snapshot: snapshot.join(" or ") })

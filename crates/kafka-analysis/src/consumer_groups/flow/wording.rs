@@ -2,29 +2,10 @@
 
 use super::{Change, Flow};
 use evidence::display::{format_count, format_share, format_value};
-use ledger::id::EvidenceId;
 use scan::changes::format_figure;
 
 /// Rates of steady traffic differ by less than this factor from one period to another.
 const MIN_CHANGE: f64 = 1.1;
-/// As in the summary's other lists of groups.
-const MAX_NAMED_GROUPS: usize = 3;
-
-/// Whole sentences about the first groups, which cite `source`, and a count of the others.
-pub(in crate::consumer_groups) fn describe_flows(
-    flows: &[Flow],
-    source: Option<EvidenceId>,
-) -> Vec<String> {
-    let citation = source.map(|id| format!(" ({id})")).unwrap_or_default();
-    let named = flows.iter().take(MAX_NAMED_GROUPS);
-    let mut sentences: Vec<String> =
-        named.map(|flow| format!("{}{citation}.", flow.describe())).collect();
-    if flows.len() > MAX_NAMED_GROUPS {
-        let others = format_count(flows.len() - MAX_NAMED_GROUPS, "more group");
-        sentences.push(format!("Lag has also built up in {others}."));
-    }
-    sentences
-}
 
 impl Change {
     fn has_risen(self) -> bool {
