@@ -54,7 +54,7 @@ export const EXPORTER_SETTINGS = JSON.stringify({
     "kafka.cluster:name=UnderMinIsr,*",
     ...["ReplicaManager", "KafkaServer", "KafkaRequestHandlerPool", "DelayedOperationPurgatory"].map((type) => `kafka.server:type=${type},*`),
     ...["RequestChannel", "SocketServer", "Processor"].map((type) => `kafka.network:type=${type},*`),
-    ...["Produce", "FetchFollower"].map((request) => `kafka.network:type=RequestMetrics,request=${request},*`),
+    ...["Produce", "FetchFollower", "FetchConsumer"].map((request) => `kafka.network:type=RequestMetrics,request=${request},*`),
   ],
   rules: [
     { ending: "Percent", attribute: "(?:MeanRate|Value)", suffix: "_percent" },

@@ -90,8 +90,8 @@ pub use queries::{
 pub use queue_map::{
     Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,
     Neighbour, Peer, Qualifier, QueueMap, QuotaDelay, RequestMetrics, RequestRow, SampleShortfall,
-    ScrapeTimes, SlowFollower, SlowStage, Spread, Stage, StageCell, StageChange, State, Tag,
-    queue_map,
+    ScrapeTimes, SharedRise, SlowFollower, SlowStage, Spread, Stage, StageCell, StageChange, State,
+    Tag, queue_map,
 };
 #[cfg(feature = "readers")]
 pub use queue_map::{

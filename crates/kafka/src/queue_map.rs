@@ -25,6 +25,7 @@ mod quota;
 mod readings;
 mod replication;
 mod samples;
+mod shared_rise;
 mod spread;
 mod stages;
 mod states;
@@ -45,6 +46,7 @@ pub use questions::{CandidateCauses, Check};
 pub use quota::QuotaDelay;
 pub use readings::RequestMetrics;
 pub use replication::SlowFollower;
+pub use shared_rise::SharedRise;
 pub use spread::Spread;
 pub use stages::SlowStage;
 pub use states::{State, Tag};
@@ -153,7 +155,12 @@ pub enum StageChange {
 impl StageChange {
     /// Whether the stage is slower than its healthy range.
     pub fn moved(self) -> bool {
-        matches!(self, Self::First | Self::Agrees | Self::Further | Self::Small)
+        self.is_clearly_slower() || self == Self::Small
+    }
+
+    /// Whether the stage is slower by enough to explain a delay.
+    pub fn is_clearly_slower(self) -> bool {
+        matches!(self, Self::First | Self::Agrees | Self::Further)
     }
 }
 
@@ -173,6 +180,8 @@ pub enum Qualifier {
     Restarted,
     /// See [`Conclusion::LeftOver`].
     LeftOver,
+    /// Slower, like on the other brokers. See [`SharedRise`].
+    Shared,
 }
 
 /// One timer of one request type.
@@ -274,11 +283,13 @@ pub struct QueueMap {
 }
 
 impl QueueMap {
-    /// The conclusion, prefixed with the broker unless it is withheld or names brokers itself.
+    /// The conclusion, prefixed with the broker unless it is withheld or says itself which
+    /// brokers it is about.
     pub fn headline(&self) -> String {
         match self.conclusion {
             Conclusion::NotEnoughData { .. }
             | Conclusion::SlowFollower(_)
+            | Conclusion::SharedRise(_)
             | Conclusion::Throttled(_) => self.said.clone(),
             _ => format!("{}: {}", self.broker, self.said),
         }
@@ -330,7 +341,8 @@ pub fn queue_map(
             [healthy, incident].map(|metrics| metrics.by_broker.get(broker).unwrap_or(&no_samples));
         Assessment::new(Comparison { broker, healthy, incident, cluster: &cluster })
     });
-    let brokers: Vec<Assessment<'_>> = brokers.collect();
+    let mut brokers: Vec<Assessment<'_>> = brokers.collect();
+    let shared = shared_rise::withdraw_blame(&mut brokers);
     let replication = Replication::find(&brokers);
     let replication = replication.as_ref();
     let shown = match broker {
@@ -343,7 +355,11 @@ pub fn queue_map(
         return Some(build_map(&waiting, &brokers));
     }
     let mut map = build_map(shown, &brokers);
-    if let Some(replication) = replication {
+    if let (Conclusion::Throttled(_), Some(shared)) = (&map.conclusion, shared) {
+        map.advice = format!("{} {}", map.advice, shared.describe());
+    }
+    let is_shared = matches!(map.conclusion, Conclusion::SharedRise(_));
+    if let Some(replication) = replication.filter(|_| !is_shared) {
         map.advice = format!("{} {}", replication.describe(), map.advice);
     }
     Some(map)
@@ -355,6 +371,7 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
     let summary = text::summarize(shown, &conclusion, brokers);
     let open_question = match (shown.first_stage(), cluster.client) {
         (Some(first), _) => Some(OpenQuestion::Stage(first)),
+        _ if matches!(conclusion, Conclusion::SharedRise(_)) => Some(OpenQuestion::Cluster),
         _ if summary.is_some() => None,
         (None, None) => Some(OpenQuestion::Clients),
         (None, Some(client)) => (client.moved() == Some(true)

@@ -16,7 +16,7 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
-use kafka::{Conclusion, EXPORTER_RULES, QueueMap, SlowStage};
+use kafka::{Conclusion, EXPORTER_RULES, QueueMap};
 use leptos::prelude::*;
 use service_types::error::ApiError;
 use service_types::records::{NOTHING, QueueMapPage, QueueMapParams};
@@ -62,6 +62,7 @@ pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> An
         Conclusion::Confirmed(_) | Conclusion::SlowFollower(_) | Conclusion::Throttled(_) => {
             Tone::Danger
         }
+        Conclusion::SharedRise(_) => Tone::Warning,
         _ if !has_result(map) || map.first.is_some() => Tone::Warning,
         _ => Tone::Info,
     };
@@ -73,7 +74,10 @@ pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> An
         };
         notice(Tone::Warning, text)
     });
-    let rests_on_peers = matches!(map.conclusion, Conclusion::SlowFollower(_));
+    let rests_on_peers = matches!(
+        map.conclusion,
+        Conclusion::SlowFollower(_) | Conclusion::SharedRise(_) | Conclusion::Throttled(_)
+    );
     view! {
         {summarize(tone, map)}
         {assumption}
@@ -92,7 +96,7 @@ fn summarize(tone: Tone, map: &QueueMap) -> AnyView {
     let mut sentences = text.split_inclusive(". ").map(|sentence| sentence.trim().to_owned());
     let headline = sentences.next().unwrap_or_default();
     let mut caveats: Vec<String> = sentences.collect();
-    let slow = find_deciding_stage(map);
+    let slow = map.conclusion.deciding_stage();
     let measurements =
         slow.and_then(|slow| caveats.iter().position(|one| one.starts_with(&slow.request)));
     let rest = caveats.split_off(measurements.unwrap_or(MAX_CAVEATS).min(caveats.len()));
@@ -104,13 +108,6 @@ fn summarize(tone: Tone, map: &QueueMap) -> AnyView {
         view! { <details class="banner-details"><summary>"More measurements"</summary>{notes}</details> }
     });
     (banner(tone, headline, vec![caveats.join(" ")]), rest).into_any()
-}
-
-fn find_deciding_stage(map: &QueueMap) -> Option<&SlowStage> {
-    match &map.conclusion {
-        Conclusion::LeftOver(slow) => Some(slow),
-        conclusion => conclusion.slow_stage(),
-    }
 }
 
 fn has_result(map: &QueueMap) -> bool {
@@ -178,6 +175,11 @@ fn form(data: RwSignal<QueueMapPage>) -> AnyView {
         choice_field("client_healthy", "Client baseline", clients, client_baseline, Some("Same")),
     ];
     let summary = select_part(data, |data| match &data.map {
+        Some(QueueMap { conclusion: Conclusion::SharedRise(_), .. })
+            if data.ask.broker.is_empty() =>
+        {
+            "Choose a broker or change windows".to_owned()
+        }
         Some(map) => format!("{}: change broker or windows", map.broker),
         None => "Choose evidence".to_owned(),
     });

@@ -1,8 +1,7 @@
 //! The types of request that Kafka's brokers time.
 
-/// Others that can be chosen: those of consumers, groups, transactions and metadata.
-pub const MORE_REQUESTS: [&str; 11] = [
-    "FetchConsumer",
+/// Others that can be chosen: those of groups, transactions and metadata.
+pub const MORE_REQUESTS: [&str; 10] = [
     "OffsetCommit",
     "OffsetFetch",
     "FindCoordinator",
@@ -16,4 +15,4 @@ pub const MORE_REQUESTS: [&str; 11] = [
 ];
 
 /// The requests whose timers are read unless others are chosen.
-pub const REQUESTS: [&str; 2] = ["Produce", "FetchFollower"];
+pub const REQUESTS: [&str; 3] = ["Produce", "FetchFollower", "FetchConsumer"];

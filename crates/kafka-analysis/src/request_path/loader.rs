@@ -8,7 +8,7 @@ use analysis::framework::selection::{invalid_parameter, parse_evidence_id, query
 use evidence::query::Query;
 use evidence::reading::{Data, Outcome, Series};
 use evidence::time::Window;
-use kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
+use kafka::{Conclusion, EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
 use ledger::id::EvidenceId;
 use ledger::model::event::Milestone;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
@@ -267,7 +267,7 @@ impl Loader<'_> {
 }
 
 fn is_slower(one: &LoadedWindow, baseline: &LoadedWindow) -> bool {
-    queue_map(None, &one.metrics, Some(&baseline.metrics), None)
-        .is_some_and(|map| map.first.is_some())
-        || !one.compare_with(baseline).find().is_empty()
+    queue_map(None, &one.metrics, Some(&baseline.metrics), None).is_some_and(|map| {
+        map.first.is_some() || matches!(map.conclusion, Conclusion::SharedRise(_))
+    }) || !one.compare_with(baseline).find().is_empty()
 }

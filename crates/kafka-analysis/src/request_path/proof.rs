@@ -1,4 +1,4 @@
-//! The stages of one request type on one broker, as the proof of a claim.
+//! The stages of one request type on one broker, or one stage on all, as the proof of a claim.
 
 use super::runs::list_runs;
 use super::{NAME, analyze, read_params};
@@ -7,7 +7,7 @@ use analysis::framework::registry::EvidenceStore;
 use analysis::framework::selection::find_impact;
 use evidence::display::format_latency;
 use evidence::time::Window;
-use kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, StageChange};
+use kafka::{Conclusion, QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, StageChange};
 use ledger::claim::Claim;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -52,11 +52,18 @@ pub(super) async fn prove(store: &dyn EvidenceStore, claim: &Claim) -> Option<Pr
         (page, _) = analyze(store, QueueMapParams { broker, ..params }).await.ok()?;
     }
     let map = page.map?;
+    if matches!(map.conclusion, Conclusion::SharedRise(_)) && !wording.mentions(&map.broker) {
+        let peers =
+            map.peers.iter().map(|peer| NamedTimer { name: &peer.broker, cell: &peer.cell });
+        let content = ProofContent::Table(tabulate(&map, "Broker", &peers.collect::<Vec<_>>())?);
+        let title = format!("{}, by broker", map.peers_by);
+        return Some(Proof::new(evidence, title, "Medians over each window".to_owned(), content));
+    }
     let row = choose_request(&map, &wording)?;
     let title = format!("Time of {} requests on {}, by stage", row.request, map.broker);
     let samples = map.coverage.iter().find(|samples| samples.broker == map.broker);
     let detail = samples.map(|samples| format!("Medians of {} samples", samples.format_count()));
-    let content = ProofContent::Table(tabulate_stages(&map, row)?);
+    let content = ProofContent::Table(tabulate(&map, "Stage", &list_stages(&map, row))?);
     Some(Proof::new(evidence, title, detail.unwrap_or_default(), content))
 }
 
@@ -91,32 +98,53 @@ fn choose_windows(state: &State, claim: &Claim) -> Option<QueueMapParams> {
     Some(params)
 }
 
-/// The request type of the slow stage, unless the claim names only another one.
+/// The request type that the conclusion rests on, unless the claim names only another one.
 fn choose_request<'a>(map: &'a QueueMap, wording: &Wording) -> Option<&'a RequestRow> {
-    let slow = map.conclusion.slow_stage();
-    let deciding = map.rows.iter().find(|row| slow.is_some_and(|slow| slow.request == row.request));
+    let request = match &map.conclusion {
+        Conclusion::Throttled(delay) => Some(&delay.request),
+        conclusion => conclusion.deciding_stage().map(|slow| &slow.request),
+    };
+    let deciding = map.rows.iter().find(|row| request == Some(&row.request));
     let named = deciding.into_iter().chain(&map.rows).find(|row| wording.mentions(&row.request));
     named.or(deciding).or(map.rows.first())
 }
 
-/// Every stage that has a timer, with the slower ones marked. `None` if there are none.
-fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
+/// A row of a proof's table.
+struct NamedTimer<'a> {
+    name: &'a str,
+    cell: &'a StageCell,
+}
+
+/// The stages, and the quota delay if the conclusion is about it.
+fn list_stages<'a>(map: &QueueMap, row: &'a RequestRow) -> Vec<NamedTimer<'a>> {
+    let stages =
+        row.cells.iter().filter_map(|cell| Some(NamedTimer { name: cell.stage?.label(), cell }));
+    let delay = matches!(map.conclusion, Conclusion::Throttled(_))
+        .then_some(NamedTimer { name: "Quota delay", cell: &row.throttle });
+    stages.chain(delay).collect()
+}
+
+/// Every timer that has values, with the slower ones marked. `None` if there are none.
+fn tabulate(map: &QueueMap, heading: &str, timers: &[NamedTimer<'_>]) -> Option<TableProof> {
     let measured =
-        || row.cells.iter().flat_map(|cell| &cell.incident).map(|(permille, _)| *permille);
-    let deciding = map.conclusion.slow_stage().map(|slow| slow.permille);
+        || timers.iter().flat_map(|timer| &timer.cell.incident).map(|(permille, _)| *permille);
+    let deciding = match &map.conclusion {
+        Conclusion::Throttled(delay) => Some(delay.permille),
+        conclusion => conclusion.deciding_stage().map(|slow| slow.permille),
+    };
     let tail = measured().filter(|permille| *permille <= TAIL).max().max(deciding)?;
     let body = if measured().any(|permille| permille == BODY) { Some(BODY) } else { deciding };
     let percentiles: Vec<u16> =
         body.filter(|body| *body != tail).into_iter().chain([tail]).collect();
-    let has_baseline = row.cells.iter().any(|cell| !cell.healthy.is_empty());
-    let mut columns = vec!["Stage".to_owned()];
+    let has_baseline = timers.iter().any(|timer| !timer.cell.healthy.is_empty());
+    let mut columns = vec![heading.to_owned()];
     for permille in &percentiles {
         let name = format!("p{}", f64::from(*permille) / 10.0);
         columns.push(format!("Baseline {name}"));
         columns.push(if has_baseline { format!("During {name}") } else { name });
     }
-    let to_row = |cell: &StageCell| {
-        let mut name = cell.stage?.label().to_owned();
+    let to_row = |&NamedTimer { name, cell }: &NamedTimer<'_>| {
+        let mut name = name.to_owned();
         if cell.verdict == StageChange::Stale {
             name += " (earlier requests)";
         }
@@ -125,13 +153,11 @@ fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
             cells.push(format_median(&cell.healthy, *permille));
             cells.push(format_median(&cell.incident, *permille));
         }
-        let is_cited =
-            matches!(cell.verdict, StageChange::First | StageChange::Agrees | StageChange::Further);
-        Some(TableRow::new(cells, is_cited))
+        TableRow::new(cells, cell.verdict.is_clearly_slower())
     };
-    let timed = row.cells.iter().filter(|cell| !cell.incident.is_empty());
+    let timed = timers.iter().filter(|timer| !timer.cell.incident.is_empty());
     let columns: Vec<&str> = columns.iter().map(String::as_str).collect();
-    Some(build_proof_table(&columns, timed.filter_map(to_row).collect()))
+    Some(build_proof_table(&columns, timed.map(to_row).collect()))
 }
 
 /// Empty if the percentile was not measured.

@@ -5,6 +5,7 @@ use super::load::WARM_UP_SECS;
 use super::neighbours::{Neighbour, are_confirming};
 use super::quota::QuotaDelay;
 use super::replication::SlowFollower;
+use super::shared_rise::SharedRise;
 use super::stages::{SlowStage, find_first};
 use super::states::States;
 use super::{Comparison, Qualifier, RequestRow, Stage, StageChange};
@@ -47,6 +48,8 @@ pub enum Conclusion {
     SlowFollower(SlowFollower),
     /// A quota delays requests for longer than any slow stage does.
     Throttled(QuotaDelay),
+    /// A stage is slower, but no more so than on the other brokers.
+    SharedRise(SharedRise),
 }
 
 impl Conclusion {
@@ -56,6 +59,14 @@ impl Conclusion {
             Self::Confirmed(slow) | Self::Unconfirmed(slow) => Some(slow),
             Self::SlowFollower(follower) => Some(&follower.wait),
             _ => None,
+        }
+    }
+
+    /// The stage that the conclusion rests on, even if it does not blame the broker for it.
+    pub fn deciding_stage(&self) -> Option<&SlowStage> {
+        match self {
+            Self::LeftOver(slow) | Self::SharedRise(SharedRise { slow, .. }) => Some(slow),
+            _ => self.slow_stage(),
         }
     }
 }
@@ -255,7 +266,7 @@ impl<'a> Assessment<'a> {
             Conclusion::NotEnoughData { .. } => Priority::Unknown,
             Conclusion::Throttled(_) if self.delay_ms >= SEVERE_QUOTA_MS => Priority::Throttled,
             Conclusion::Confirmed(_) => Priority::Confirmed,
-            Conclusion::LeftOver(_) => Priority::Elevated,
+            Conclusion::LeftOver(_) | Conclusion::SharedRise(_) => Priority::Elevated,
             Conclusion::Restarted { .. } => Priority::Restarted,
             _ if self.is_affected() => Priority::Elevated,
             _ => Priority::Normal,

@@ -8,7 +8,9 @@ use super::readings::{BrokerMetrics, RequestMetrics, find_broker};
 use super::samples::{Sample, Trace, secs_between};
 use super::spread::{P99, ROUNDING_MS};
 use super::stages::{list_requests, waits_by_design};
-use super::{ClientLatency, Cluster, Comparison, QueueMap, Stage, Timer, queue_map, text};
+use super::{
+    ClientLatency, Cluster, Comparison, QueueMap, SharedRise, Stage, Timer, queue_map, text,
+};
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::Window;
@@ -36,6 +38,19 @@ pub struct StressPeriod {
     /// The verdict in one sentence.
     pub summary: String,
     has_busy_threads: bool,
+    /// The same stage rose alike on the other brokers.
+    is_shared: bool,
+}
+
+impl StressPeriod {
+    /// Whether it would single out its broker for what the map finds on all of them.
+    fn is_common(&self, map: &QueueMap) -> bool {
+        let Conclusion::SharedRise(rise) = &map.conclusion else {
+            return self.is_shared && !self.has_busy_threads;
+        };
+        let is_minor = self.conclusion.slow_stage().is_some_and(|slow| rise.outweighs(slow));
+        self.is_shared || is_minor && !self.has_busy_threads
+    }
 }
 
 /// The response for an incident window, with the healthy window to compare it with.
@@ -74,6 +89,14 @@ impl<'a> EpisodeSearch<'a> {
             periods.retain(|period| !busy.iter().any(|other| other.overlaps(*period)));
             episodes.extend(self.judge_all(broker.broker, periods, false));
         }
+        for episode in &mut episodes {
+            let slow = episode.conclusion.slow_stage();
+            if let Some(rise) =
+                slow.and_then(|slow| SharedRise::find(&brokers, slow, episode.window))
+            {
+                (episode.summary, episode.is_shared) = (rise.describe(), true);
+            }
+        }
         episodes.sort_by_key(|episode| episode.window.start);
         episodes
     }
@@ -92,10 +115,12 @@ impl<'a> EpisodeSearch<'a> {
             |one: &StressPeriod| impact.is_some_and(|impact| impact.overlaps(one.window));
         let mut ranked: Vec<&StressPeriod> = episodes.iter().collect();
         ranked.sort_by_key(|one| {
-            Reverse((is_in_impact(one), one.has_busy_threads, one.window.secs()))
+            Reverse((is_in_impact(one), one.has_busy_threads, !one.is_shared, one.window.secs()))
         });
         let main = ranked.iter().find(|one| {
-            one.conclusion.slow_stage().is_some() && broker.is_none_or(|name| one.broker == name)
+            one.conclusion.slow_stage().is_some()
+                && broker.is_none_or(|name| one.broker == name)
+                && !(names_none(&whole) && one.is_common(&whole))
         });
         let misses_impact =
             !episodes.iter().any(|one| one.broker == whole.broker && is_in_impact(one));
@@ -110,7 +135,9 @@ impl<'a> EpisodeSearch<'a> {
                 let metrics = self.read(self.series, main.window);
                 let map = queue_map(broker, &metrics, Some(self.healthy), client)?;
                 let is_of_main = map.first.is_some() && map.broker == main.broker;
-                (is_of_main || names_follower(&map)).then_some((map, main.window))
+                let is_newly_shared = names_none(&map) && !names_none(&whole);
+                (is_of_main || names_follower(&map) || is_newly_shared)
+                    .then_some((map, main.window))
             });
         let mut sentences = Vec::new();
         let mut map = match focused {
@@ -127,10 +154,11 @@ impl<'a> EpisodeSearch<'a> {
         {
             map.said = format!(
                 "No stage is slower throughout, but {} was busy or slow during {}.",
-                episode.broker,
+                if episode.is_shared { "the whole cluster" } else { episode.broker.as_str() },
                 episode.window.text()
             );
         }
+        ranked.retain(|one| !one.is_common(&map));
         if names_follower(&map) {
             // The follower accounts for the waits of the other brokers.
             ranked.retain(|one| {
@@ -191,7 +219,14 @@ impl<'a> EpisodeSearch<'a> {
                 _ => return None,
             };
             let (broker, conclusion) = (broker.to_owned(), assessment.conclusion);
-            Some(StressPeriod { broker, window, conclusion, summary, has_busy_threads })
+            Some(StressPeriod {
+                broker,
+                window,
+                conclusion,
+                summary,
+                has_busy_threads,
+                is_shared: false,
+            })
         };
         periods.into_iter().take(MAX_PER_BROKER).filter_map(judge).collect()
     }
@@ -199,6 +234,10 @@ impl<'a> EpisodeSearch<'a> {
 
 fn names_follower(map: &QueueMap) -> bool {
     matches!(map.conclusion, Conclusion::SlowFollower(_))
+}
+
+fn names_none(map: &QueueMap) -> bool {
+    matches!(map.conclusion, Conclusion::SharedRise(_))
 }
 
 fn compare<'a>(cluster: &'a Cluster<'a>, broker: &'a str) -> Option<Comparison<'a>> {

@@ -45,9 +45,10 @@ impl<'a> LateRise<'a> {
         (last_ms > limit.max(MIN_MS)).then_some(rise)
     }
 
-    pub(super) fn summarize(&self, shown_broker: &str) -> Summary {
+    /// Names the broker, unless the headline already begins with it as its `subject`.
+    pub(super) fn summarize(&self, subject: Option<&str>) -> Summary {
         let Self { broker, request, .. } = *self;
-        let place = if broker == shown_broker { String::new() } else { format!(" on {broker}") };
+        let place = if Some(broker) == subject { String::new() } else { format!(" on {broker}") };
         let (stage, percentile) = (name_stage(self.stage), format_percentile(self.permille));
         let [usual, last] = [self.usual_ms, self.last_ms].map(format_latency);
         Summary {
@@ -61,7 +62,10 @@ impl<'a> LateRise<'a> {
     }
 }
 
-/// Whether the conclusion reports no slow requests within the window.
+/// Whether the conclusion reports no slow requests of this broker alone within the window.
 fn is_calm(conclusion: &Conclusion) -> bool {
-    matches!(conclusion, Conclusion::NoSlowStage | Conclusion::LeftOver(_))
+    matches!(
+        conclusion,
+        Conclusion::NoSlowStage | Conclusion::LeftOver(_) | Conclusion::SharedRise(_)
+    )
 }

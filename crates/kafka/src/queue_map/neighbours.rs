@@ -171,8 +171,9 @@ fn check_other_requests(first: Stage, rows: &[RequestRow], required: bool) -> Op
         rows.iter().filter_map(|row| row.cell(first)).filter(|cell| cell.is_compared()).collect();
     let (all, slower) =
         (compared.len(), compared.iter().filter(|cell| cell.verdict.moved()).count());
+    // The percentiles of a request type that is rare on this broker follow late, so most are enough.
     let result = match first {
-        _ if slower == all && all > 1 => {
+        _ if slower > 1 && 2 * slower > all => {
             (Agreement::Agrees, "All request types share the queue and the handlers.")
         }
         Stage::RequestQueue if required && all > 1 => {

@@ -106,6 +106,27 @@ const FOLLOWER: Table = (
     ],
 );
 
+const CLUSTER: Table = (
+    &["there is more work", "what the brokers share is slow", "a change reached every broker"],
+    &[
+        (
+            BY_METRICS,
+            "Requests and bytes a second of the whole cluster in both windows?",
+            &["up", "as before, or down", "as before"],
+        ),
+        (
+            BY_METRICS,
+            "CPU of other processes, disk wait and retransmissions on the brokers' machines?",
+            &["as before, or more disk wait", "up", "as before"],
+        ),
+        (
+            BY_HAND,
+            "Did a version or a setting of the brokers or their clients change before the window?",
+            &["no need", "no need", "yes"],
+        ),
+    ],
+);
+
 const PROCESSORS: Table = (
     &[
         "too few network threads",
@@ -171,6 +192,8 @@ pub(super) enum OpenQuestion {
     Stage(Stage),
     /// Why a follower fetches late.
     Follower,
+    /// Why all brokers are slower.
+    Cluster,
     /// Whether clients are delayed at all, given that no stage is slower.
     Clients,
     /// Where clients are delayed outside the broker's timers.
@@ -183,6 +206,7 @@ pub(super) fn list_candidate_causes(left: OpenQuestion, broker: &str) -> Candida
         OpenQuestion::Stage(Stage::Remote) => PURGATORY,
         OpenQuestion::Stage(Stage::ResponseQueue | Stage::Send) => PROCESSORS,
         OpenQuestion::Follower => FOLLOWER,
+        OpenQuestion::Cluster => CLUSTER,
         OpenQuestion::Clients => CLIENTS,
         OpenQuestion::Outside => OUTSIDE,
     };
@@ -202,7 +226,9 @@ mod tests {
 
     #[test]
     fn every_question_has_all_predictions_and_distinguishes_some() {
-        for (explanations, rows) in [HANDLERS, PURGATORY, FOLLOWER, PROCESSORS, OUTSIDE, CLIENTS] {
+        for (explanations, rows) in
+            [HANDLERS, PURGATORY, FOLLOWER, CLUSTER, PROCESSORS, OUTSIDE, CLIENTS]
+        {
             for (_, ask, expects) in rows {
                 assert_eq!(expects.len(), explanations.len(), "{ask}");
             }

@@ -1,6 +1,6 @@
 //! Compares the timers of each request type between the two windows.
 
-use super::assessment::Assessment;
+use super::assessment::{Assessment, Conclusion};
 use super::readings::{Percentiles, RequestMetrics};
 use super::spread::{Change, P75, P99, find_change};
 use super::text::{format_percentile, name_stage};
@@ -232,22 +232,25 @@ pub(super) fn has_slower_total(rows: &[RequestRow]) -> Option<bool> {
         .reduce(|one, other| one || other)
 }
 
-/// The shown broker's slow stage on every broker, with a caption: slower brokers by increase, then those without data, then the rest.
+/// The shown broker's slow stage or quota delay on every broker, with a caption: slower brokers by increase, then those without data, then the rest.
 pub(super) fn compare_peers(
     shown: &Assessment<'_>,
     brokers: &[Assessment<'_>],
 ) -> (String, Vec<Peer>) {
-    let (request, stage) = match (shown.conclusion.slow_stage(), shown.rows.first()) {
-        (Some(slow), _) => (&slow.request, slow.stage),
-        (None, Some(row)) => (&row.request, Stage::Local),
-        (None, None) => return (String::new(), Vec::new()),
+    let conclusion = &shown.conclusion;
+    let (request, stage) = match (conclusion, conclusion.deciding_stage(), shown.rows.first()) {
+        (Conclusion::Throttled(delay), ..) => (&delay.request, None),
+        (_, Some(slow), _) => (&slow.request, Some(slow.stage)),
+        (_, None, Some(row)) => (&row.request, Some(Stage::Local)),
+        (_, None, None) => return (String::new(), Vec::new()),
     };
     let rank = |broker: &Assessment<'_>| {
-        let cell = broker.rows.iter().find(|row| row.request == *request)?.cell(stage)?.clone();
+        let row = broker.rows.iter().find(|row| row.request == *request)?;
+        let cell = stage.map_or(Some(&row.throttle), |stage| row.cell(stage))?.clone();
         let increase = broker
             .comparison
-            .measure(request, stage)
-            .map_or(0.0, |slow| slow.incident_ms - slow.healthy_ms);
+            .compare_timer(request, stage.map_or(Timer::Throttle, Timer::On))
+            .map_or(0.0, |(_, _, [before, after])| after - before);
         Some((
             (cell.verdict.moved(), !cell.is_compared()),
             increase,
@@ -257,7 +260,7 @@ pub(super) fn compare_peers(
     let mut peers: Vec<_> = brokers.iter().filter_map(rank).collect();
     peers.sort_by(|one, other| other.0.cmp(&one.0).then(other.1.total_cmp(&one.1)));
     (
-        format!("{request}, {}", name_stage(stage)),
+        format!("{request}, {}", stage.map_or("quota delay", name_stage)),
         peers.into_iter().map(|(_, _, peer)| peer).collect(),
     )
 }

@@ -23,7 +23,7 @@ pub(super) fn series(labels: &[(&str, &str)], values: &[f64]) -> Series {
     }
 }
 
-fn timer(broker: &str, request: &str, name: &str, p75_ms: f64) -> Vec<Series> {
+pub(super) fn timer(broker: &str, request: &str, name: &str, p75_ms: f64) -> Vec<Series> {
     let name = format!("kafka_network_requestmetrics_{name}timems");
     let one = |quantile: &str, ms: f64| {
         series(
@@ -49,7 +49,7 @@ fn gauge(name: &str, labels: &[(&str, &str)], value: f64) -> Series {
     series(&labels, &around(value))
 }
 
-fn metrics(series: &[Series]) -> RequestMetrics {
+pub(super) fn metrics(series: &[Series]) -> RequestMetrics {
     RequestMetrics::read(series).unwrap()
 }
 
@@ -295,7 +295,7 @@ fn a_broker_that_did_not_report_is_first_among_its_peers_though_it_has_no_map() 
 }
 
 /// Requests per second of a kind, over five readings a minute apart.
-fn rate(broker: &str, request: &str, per_sec: f64) -> Series {
+pub(super) fn rate(broker: &str, request: &str, per_sec: f64) -> Series {
     let name = "kafka_network_requestmetrics_requestspersec_count";
     let counted: Vec<f64> =
         [0.0, 1.0, 2.0, 3.0, 4.0].map(|minute| 1_000.0 + 60.0 * minute * per_sec).to_vec();
@@ -759,7 +759,7 @@ fn shortfall(map: &QueueMap) -> Option<SampleShortfall> {
     }
 }
 
-fn compare(incident: &[Series], healthy: &[Series]) -> QueueMap {
+pub(super) fn compare(incident: &[Series], healthy: &[Series]) -> QueueMap {
     queue_map(None, &metrics(incident), Some(&metrics(healthy)), None).unwrap()
 }
 

@@ -5,12 +5,14 @@ use super::coverage::{BrokerSamples, MIN_SAMPLES, SampleShortfall};
 use super::late_rise::LateRise;
 use super::load::never_rises;
 use super::stages::{SlowStage, has_slower_total};
-use super::{Agreement, ClientLatency, QuotaDelay, RequestRow, Stage, StageChange};
+use super::{Agreement, ClientLatency, QuotaDelay, RequestRow, SharedRise, Stage, StageChange};
 use evidence::display::format_latency;
 
 /// Request rates that differ by more than this factor are pointed out.
 const SIMILAR_LOAD: f64 = 2.0;
 pub(super) const NO_CHANGE: &str = "No stage is clearly slower than in the healthy window.";
+const MAY_BE_LEFT_OVER: &str =
+    "The slow percentile never rose during this window, so it may be left over from earlier load.";
 
 pub(super) struct Summary {
     pub(super) headline: String,
@@ -59,7 +61,7 @@ pub(super) fn summarize(
     let other = find_worst(
         brokers.iter().filter(|other| other.comparison.broker != name && other.is_affected()),
     );
-    let late_rise = || Some(LateRise::find(brokers)?.summarize(name));
+    let late_rise = || Some(LateRise::find(brokers)?.summarize(Some(name)));
     Some(match conclusion {
         Conclusion::NoBaseline => Summary::new(
             "There is no healthy window to compare with.",
@@ -86,6 +88,8 @@ pub(super) fn summarize(
         ),
         Conclusion::LeftOver(slow) => late_rise().unwrap_or_else(|| summarize_left_over(slow)),
         Conclusion::Throttled(delay) => summarize_quota(name, delay, brokers),
+        Conclusion::SharedRise(rise) => LateRise::find(brokers)
+            .map_or_else(|| summarize_shared(rise, other), |late| late.summarize(None)),
         Conclusion::Confirmed(slow) => {
             Summary::new(describe_bottleneck(slow.stage, &shown.rows), list_measurements(shown))
         }
@@ -112,6 +116,18 @@ fn summarize_left_over(slow: &SlowStage) -> Summary {
             describe_stage(slow)
         ),
     )
+}
+
+/// Adds the worst `other` broker if it has a confirmed fault, which the shown one must not hide.
+fn summarize_shared(rise: &SharedRise, other: Option<&Assessment<'_>>) -> Summary {
+    let mut summary = rise.summarize();
+    let has_fault = |other: &&Assessment<'_>| {
+        matches!(other.conclusion, Conclusion::Confirmed(_) | Conclusion::Throttled(_))
+    };
+    if let Some(fault) = other.filter(has_fault).and_then(describe_caveat) {
+        summary.details = format!("{} {fault}", summary.details);
+    }
+    summary
 }
 
 fn summarize_quota(shown: &str, delay: &QuotaDelay, brokers: &[Assessment<'_>]) -> Summary {
@@ -248,8 +264,9 @@ fn summarize_other(other: &Assessment<'_>) -> Summary {
 
 /// Covers the cases in which "no stage is slower" would mislead, because timers did not run or could not be compared.
 fn summarize_uncompared(rows: &[RequestRow]) -> Option<Summary> {
+    // A healthy broker may have no consumers, so their fetches are not expected.
     let is_continuous =
-        |row: &RequestRow| row.request == "Produce" || row.request.starts_with("Fetch");
+        |row: &RequestRow| ["Produce", "FetchFollower", "Fetch"].contains(&row.request.as_str());
     let any_compared = rows
         .iter()
         .flat_map(|row| &row.cells)
@@ -317,6 +334,13 @@ pub(super) fn list_remarks(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -
         .filter(|other| other.comparison.broker != comparison.broker)
         .filter_map(describe_caveat)
         .collect();
+    if let Conclusion::SharedRise(rise) = &shown.conclusion {
+        remarks.push(format!("The stages shown are those of {}.", comparison.broker));
+        let mut traces = brokers.iter().filter_map(|one| one.comparison.trace_of(&rise.slow));
+        if traces.all(never_rises) {
+            remarks.push(MAY_BE_LEFT_OVER.to_owned());
+        }
+    }
     if let Some(at) = comparison.healthy.counter_reset {
         remarks.push(format!(
             "{} restarted in the healthy window, at about {} UTC.",
@@ -331,7 +355,7 @@ pub(super) fn list_remarks(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -
         .is_some_and(never_rises)
         && !shown.states.handlers.moved()
     {
-        remarks.push("The slow percentile never rose during this window, so it may be left over from earlier load.".to_owned());
+        remarks.push(MAY_BE_LEFT_OVER.to_owned());
     }
     for row in &shown.rows {
         if let (Some(healthy), Some(incident)) =

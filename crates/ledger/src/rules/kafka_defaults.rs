@@ -85,7 +85,7 @@ pub fn find_alert_request(state: &State) -> Option<&'static str> {
     let label = list_alert_labels(state).remove("request");
     let in_rule = || find_alert_query(state)?.split_once("request=\"")?.1.split('"').next();
     match label.as_deref().or_else(in_rule)? {
-        // This is the sum of both kinds of fetch, and those of followers are always read.
+        // This is the sum of both kinds of fetch, and an alert on it is usually about those of consumers.
         "Fetch" => Some("FetchConsumer"),
         name => REQUESTS.into_iter().chain(MORE_REQUESTS).find(|request| *request == name),
     }

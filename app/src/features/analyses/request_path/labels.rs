@@ -47,6 +47,7 @@ fn qualifier_status(qualifier: Qualifier) -> AnyView {
         Qualifier::NotEnoughData => (Tone::Unknown, Icon::Ask, "Not enough data"),
         Qualifier::Restarted => (Tone::Unknown, Icon::Undo, "Restarted"),
         Qualifier::LeftOver => (Tone::Unknown, Icon::Clock, "From earlier load"),
+        Qualifier::Shared => (Tone::Warning, Icon::Up, "Slower, like the others"),
     };
     status(tone, symbol, text)
 }

@@ -13,7 +13,7 @@
 //! The two windows are the *baseline*, which [`StageCell`] calls `healthy`, and the *incident*.
 
 use super::labels::{gauge_status, list_timers, timer_status};
-use super::{exporter_rules, find_deciding_stage, tables};
+use super::{exporter_rules, tables};
 use crate::features::analyses::panels::{card, disclosure, note_list};
 use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
@@ -100,10 +100,13 @@ fn list_choices(map: &QueueMap) -> Vec<(Selection, String)> {
     choices
 }
 
-/// The slow stage as the tiles show it at first.
+/// The slow stage as the tiles show it at first, unless the verdict is about all brokers.
 pub(super) fn describe_default(map: &QueueMap) -> Option<String> {
+    if matches!(map.conclusion, Conclusion::SharedRise(_)) {
+        return None;
+    }
     let (stage, selection) =
-        (find_deciding_stage(map)?.stage, choose_default(map, &list_choices(map)));
+        (map.conclusion.deciding_stage()?.stage, choose_default(map, &list_choices(map)));
     let row = map.rows.get(selection.row)?;
     let cell = row.cells.iter().find(|cell| cell.stage == Some(stage))?;
     let [baseline, incident] = selection.values(cell).map(format_time);
@@ -119,7 +122,7 @@ fn choose_default(map: &QueueMap, choices: &[(Selection, String)]) -> Selection 
     {
         return Selection { row, permille: delay.permille };
     }
-    let slow = find_deciding_stage(map);
+    let slow = map.conclusion.deciding_stage();
     let row = slow.and_then(|slow| {
         let has_risen = |row: &RequestRow, stage: Stage| {
             // `values` reads only the percentile, so any row number will do.

@@ -172,7 +172,8 @@ fn name_verdict(cell: &StageCell) -> &'static str {
         | (None, StageChange::NotExported | StageChange::NoReport | StageChange::OneWindow) => {
             "not_enough_data"
         }
-        (None, StageChange::First | StageChange::Agrees | StageChange::Further) => "slower",
+        (Some(Qualifier::Shared), _)
+        | (None, StageChange::First | StageChange::Agrees | StageChange::Further) => "slower",
         (None, StageChange::Small) => "slightly_slower",
         (None, StageChange::Still) => "not_slower",
         (None, StageChange::ByDesign) => "waits_by_design",
