@@ -63,11 +63,11 @@ test("a group lags on the partitions of one leader", async (context) => {
     context.diagnostic(summary);
     await checkText(prometheus, summary, CUTOFF);
     const leaders = await query(prometheus, "kafka_topic_partition_leader", CUTOFF);
-    const { columns, rows } = tables.find(({ title }) => title === `Partitions of ${GROUP}`);
+    const { columns, rows } = tables.find(({ title }) => title === `Partitions of ${GROUP}`).table;
     assert.deepEqual(columns, ["Partition", "Committed offset", "End offset", "Lag", "Leader"]);
     assert.equal(rows.length, 12);
     for (const row of rows) assert.equal(row.at(-1), `events-broker-${leaders.get(row[0])}`);
-    assert.deepEqual(tables[0].columns.slice(-2), ["Seconds behind", "Change, s a minute"]);
+    assert.deepEqual(tables[0].table.columns.slice(-2), ["Seconds behind", "Change, s a minute"]);
     assert.match(await loadText(`/${evidence}/table.csv`), /leader.*events-broker-2/s);
     assert.match(await loadText(`/consumer-groups?of=${evidence}&group=scan-archiver`), /leadership\?topics=group%3Ascan-archiver"/);
   });
