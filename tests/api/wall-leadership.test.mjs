@@ -29,7 +29,7 @@ for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
     assert.deepEqual(Object.keys(brokers).filter((broker) => brokers[broker].remarks.includes("Blocked")), ["broker-a", "broker-d"]);
   });
 
-  test(`during the stall, the ${name} names the overloaded broker`, async () => {
+  test(`during the stall, the ${name} names the broker that leads most`, async () => {
     // The only count so far is E-55, which knows broker-a by its ID alone.
     const { headline, lanes } = await read(DURING_STALL);
     assert.match(headline, /^broker 1 leads 864/);

@@ -44,6 +44,9 @@ use safe_html::Html;
 pub struct LeadershipChart {
     /// In the order of their names.
     pub brokers: Vec<LeadershipBroker>,
+    /// Which partitions are counted, as the words after "the partitions of". `None` for the whole
+    /// cluster.
+    pub population: Option<String>,
     /// The time that the lanes may cover. `None` for a single snapshot, which has bars alone.
     pub window: Option<Window>,
     /// Whether a figure has lanes alone, over all of `window`, to line up with the charts next to it.
@@ -66,6 +69,8 @@ pub struct LeadershipBroker {
     pub spans: Vec<LedSpan>,
     /// The periods in which it was blocked, in time order.
     pub blocked: Vec<Window>,
+    /// The periods in which it delayed clients that exceeded a quota, in time order.
+    pub throttled: Vec<Window>,
     /// Its count at the chosen time. `None` if it did not report, even if it must have led nothing.
     pub led: Option<u64>,
     /// Whether its scrape failed, so that `led` is its last count, which the total confirms.
@@ -104,6 +109,13 @@ pub struct DrawnLeadership {
     pub html: Html,
     /// One drawing that includes its key. Only [`LeadershipLayout::Figure`] has it.
     pub svg: Html,
+}
+
+impl LeadershipChart {
+    /// What follows the word "partitions", such as ` of the topic orders`. Empty for the whole cluster.
+    pub(crate) fn qualify_partitions(&self) -> String {
+        self.population.as_ref().map(|population| format!(" of {population}")).unwrap_or_default()
+    }
 }
 
 impl LeadershipBroker {

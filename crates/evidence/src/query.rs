@@ -24,8 +24,8 @@ pub(crate) mod title;
 pub mod zero_fill;
 
 pub use crate::query::title::{
-    MetricDescription, MetricUse, Statistic, query_title, title_described_query, title_line,
-    title_line_with,
+    MetricDescription, MetricUse, PLACEMENT_LABEL, Statistic, THROTTLING_LABEL, query_title,
+    title_described_query, title_line, title_line_with,
 };
 pub use statement::{SCAN, SettingError, Statement};
 

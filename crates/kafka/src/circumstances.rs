@@ -10,6 +10,10 @@ pub struct Circumstances {
     /// Whether the counts cannot be compared for another reason than a missing broker, such as a
     /// partial response or samples from before and after an election.
     pub is_unreliable: bool,
+    /// Whether the source warned that it left out series. A broker without a count is then unknown,
+    /// and there is no even share at any time.
+    #[serde(default)]
+    pub is_partial: bool,
     /// Whether the source leaves out brokers that lead nothing.
     pub omits_idle_brokers: bool,
     /// A sentence for each fault that an election cannot repair, except for missing brokers.

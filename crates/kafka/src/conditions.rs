@@ -6,7 +6,6 @@ use super::roles::{Role, is_context};
 use super::{Broker, Judgement, KnownBrokers, Signal};
 use evidence::reading::Series;
 use evidence::time::Micros;
-use evidence::values::number::Number;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A latency is elevated from this multiple of the broker's baseline.
@@ -229,7 +228,7 @@ impl Timeline<'_> {
     }
 
     fn context_value(&self, role: Role, at: Micros) -> Option<f64> {
-        self.context.get(role, self.broker, at).map(Number::value)
+        self.context.get(role, self.broker, at)
     }
 }
 

@@ -3,14 +3,13 @@
 use super::roles::Role;
 use evidence::reading::Series;
 use evidence::time::Micros;
-use evidence::values::number::Number;
 use std::collections::BTreeMap;
 
 /// The broker name under which cluster-wide values are stored.
 pub(super) const CLUSTER: &str = "";
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Context(BTreeMap<String, BTreeMap<(Role, Micros), Number>>);
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Context(BTreeMap<String, BTreeMap<Role, BTreeMap<Micros, f64>>>);
 
 impl Context {
     /// Keeps the largest value where a broker has several series, as a pod has after a restart.
@@ -18,14 +17,16 @@ impl Context {
         let mut context = Self::default();
         for (role, one) in series.iter().filter_map(|one| Some((Role::of(one)?, one))) {
             let broker = broker_label.and_then(|label| one.label(label)).unwrap_or(CLUSTER);
-            let values = context.0.entry(broker.to_owned()).or_default();
-            for point in one.points.iter().filter(|point| point.value.value().is_finite()) {
-                if values
-                    .get(&(role, point.at))
-                    .is_none_or(|other| other.value() < point.value.value())
-                {
-                    values.insert((role, point.at), point.value.clone());
-                }
+            let values = context.0.entry(broker.to_owned()).or_default().entry(role).or_default();
+            let samples = one.points.iter().map(|point| (point.at, point.value.value()));
+            let samples = samples.filter(|(_, value)| value.is_finite());
+            if values.is_empty() {
+                // Building a map from ordered samples is several times faster than inserting them.
+                *values = samples.collect();
+                continue;
+            }
+            for (at, value) in samples {
+                values.entry(at).and_modify(|other| *other = other.max(value)).or_insert(value);
             }
         }
         context
@@ -35,11 +36,11 @@ impl Context {
         self.0.keys().filter(|broker| *broker != CLUSTER)
     }
 
-    pub fn get(&self, role: Role, broker: &str, at: Micros) -> Option<&Number> {
-        self.0.get(broker)?.get(&(role, at))
+    pub fn get(&self, role: Role, broker: &str, at: Micros) -> Option<f64> {
+        self.0.get(broker)?.get(&role)?.get(&at).copied()
     }
 
     pub(crate) fn sample_time(&self, broker: &str, at: Micros) -> Option<Micros> {
-        Micros::from_secs_f64(self.get(Role::SampledAt, broker, at)?.value())
+        Micros::from_secs_f64(self.get(Role::SampledAt, broker, at)?)
     }
 }

@@ -96,11 +96,12 @@ impl Distribution {
 
     /// The brokers that seem to be down. One that still leads partitions has only missed a scrape.
     pub fn list_missing(&self) -> Vec<&Broker> {
-        let is_missing = |broker: &&Broker| {
-            let is_out = broker.out.is_some_and(|out| out != Unavailability::BeingAdded);
-            (is_out || self.departed.contains(&broker.id)) && broker.led.is_none_or(|led| led == 0)
-        };
-        self.counts.brokers.iter().filter(is_missing).collect()
+        self.counts.brokers.iter().filter(|broker| self.is_missing(broker)).collect()
+    }
+
+    pub(super) fn is_missing(&self, broker: &Broker) -> bool {
+        let is_out = broker.out.is_some_and(|out| out != Unavailability::BeingAdded);
+        broker.led.is_none_or(|led| led == 0) && (is_out || self.departed.contains(&broker.id))
     }
 
     /// The name of one of its brokers on every screen.
@@ -112,14 +113,6 @@ impl Distribution {
     pub fn totals(&self) -> Option<Totals<'_>> {
         (self.coverage.shortfall.is_none() && !self.counts.brokers.is_empty())
             .then_some(Totals(self))
-    }
-
-    /// Assigns brokers to racks, as [`Leadership::grouped`] does. Returns the names that match no
-    /// broker.
-    pub fn assign_groups(&mut self, text: &str) -> Vec<String> {
-        let (counts, unmatched) = std::mem::take(&mut self.counts).grouped(text);
-        self.counts = counts;
-        unmatched
     }
 
     /// Compares two sources; `None` if they agree. The list is empty if they disagree but their
@@ -160,8 +153,8 @@ impl<'a> Totals<'a> {
         self.0.counts.brokers.iter().filter_map(|broker| broker.led).fold(0, u64::saturating_add)
     }
 
-    /// The even share that screens and sentences use: the mean of the brokers that report.
-    pub fn reporting_share(self) -> f64 {
+    /// The mean of the brokers that report.
+    pub fn even_share(self) -> f64 {
         self.led() as f64 / self.count_reporting().max(1) as f64
     }
 
@@ -171,7 +164,7 @@ impl<'a> Totals<'a> {
     }
 
     /// Partitions per broker if all expected brokers, including missing ones, led the same number.
-    pub fn even_share(self) -> f64 {
+    pub fn restored_share(self) -> f64 {
         self.led() as f64 / self.0.counts.brokers.len() as f64
     }
 
@@ -207,16 +200,6 @@ impl<'a> Totals<'a> {
             None => (most.saturating_sub(self.0.replicas.non_preferred?), Remedy::PossiblyElection),
         };
         Some(if self.is_skewed(after_election) { Remedy::Reassignment } else { remedy })
-    }
-
-    /// Whether there are several brokers, and none leads clearly more or less than its share.
-    pub fn is_even(self) -> bool {
-        let brokers = self.by_load();
-        let [(_, most), .., (_, fewest)] = brokers.as_slice() else { return false };
-        let is_close = most - fewest <= 1
-            || !self.is_skewed(*most) && *fewest as f64 * SKEWED_RATIO > self.even_share();
-        // A metric that lists only leaders would hide a broker that leads nothing.
-        is_close && *most > 0 && !self.0.counts.only_leaders
     }
 
     /// Whether leading `led` partitions is clearly more than an even share. Four partitions on

@@ -33,6 +33,7 @@ impl Distribution {
         Circumstances {
             is_total_known: self.totals().is_some(),
             is_unreliable: shortfall.is_some_and(|reason| reason != Shortfall::MissingBrokers),
+            is_partial: shortfall == Some(Shortfall::PartialResponse),
             omits_idle_brokers: self.counts.only_leaders,
             faults,
         }

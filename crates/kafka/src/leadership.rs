@@ -1,6 +1,6 @@
 //! Leader counts per broker, as a source reports them.
 
-use super::brokers::{called, compare_names, is_host, is_same_broker};
+use super::brokers::{called, compare_names, is_same_broker};
 use super::{KnownBrokers, Partition};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -112,56 +112,6 @@ impl Leadership {
                 broker.group.take().or_else(|| known.rack(&broker.id).map(str::to_owned));
         }
         self
-    }
-
-    /// Adds hosts and missing known brokers. A broker without a count leads zero partitions if
-    /// `is_idle`; otherwise it did not report.
-    pub fn among(mut self, known: &KnownBrokers, is_idle: impl Fn(&str) -> bool) -> Self {
-        let contains = |brokers: &[Broker], id: &str| {
-            brokers.iter().any(|broker| is_same_broker(&broker.id, id, known))
-        };
-        // If no name joins the two, these are the same brokers under other names.
-        if self.brokers.is_empty() || known.ids().any(|id| contains(&self.brokers, id)) {
-            for id in known.ids() {
-                if !contains(&self.brokers, id) {
-                    self.brokers.push(Broker {
-                        id: id.to_owned(),
-                        led: is_idle(id).then_some(0),
-                        ..Broker::default()
-                    });
-                }
-            }
-        }
-        for broker in
-            self.brokers.iter_mut().filter(|broker| broker.led.is_none() && broker.out.is_none())
-        {
-            broker.out = Some(Unavailability::DidNotReport);
-        }
-        self.brokers.sort_by(|left, right| compare_names(&left.id, &right.id));
-        self.named(known)
-    }
-
-    /// Assigns groups from text such as `rack 1: a, b; rack 2: c`. Brokers match by ID, host or
-    /// first DNS label. Also returns the unmatched names.
-    pub fn grouped(mut self, text: &str) -> (Self, Vec<String>) {
-        let mut unmatched = Vec::new();
-        for group in text.split(';').filter(|group| !group.trim().is_empty()) {
-            let Some((group, names)) = group.split_once(':') else {
-                unmatched.push(group.trim().to_owned());
-                continue;
-            };
-            for name in names.split([',', ' ']).map(str::trim).filter(|name| !name.is_empty()) {
-                let has_name = |broker: &&mut Broker| {
-                    broker.id == name
-                        || broker.host.as_deref().is_some_and(|host| is_host(host, name))
-                };
-                match self.brokers.iter_mut().find(has_name) {
-                    Some(broker) => broker.group = Some(group.trim().to_owned()),
-                    None => unmatched.push(name.to_owned()),
-                }
-            }
-        }
-        (self, unmatched)
     }
 }
 

@@ -56,6 +56,8 @@ mod signal;
 #[cfg(feature = "readers")]
 pub mod stalls;
 #[cfg(feature = "readers")]
+pub mod throttling;
+#[cfg(feature = "readers")]
 mod topics;
 
 #[cfg(feature = "readers")]
@@ -81,7 +83,7 @@ pub use metrics::{LeadershipSeries, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
 pub use per_broker::reduce_to_measurement;
 #[cfg(feature = "readers")]
-pub use queries::present::{CountChange, PresentCounts, PresentQueries};
+pub use queries::present::{CountChange, Hindrance, PresentCounts, PresentQueries};
 #[cfg(feature = "readers")]
 pub use queries::{
     LeadershipMetric, QueryFilter, add_earlier_brokers, build_queries, is_moves_query, query_for,

@@ -4,20 +4,24 @@
 //! `LeaderCount` of Kafka's replica manager is exported under several spellings by the JMX
 //! exporter's usual rules, by Strimzi and by managed services.
 
+mod roster;
 mod verify;
 
 use super::brokers::{broker_label, has_address};
 use super::context::Context;
+use super::placement::is_placement_query;
 use super::queries::{COUNTS_LABEL, REPLICAS};
 use super::roles::is_context;
 use super::scrapes::is_scrapes_query;
-use super::{Broker, KnownBrokers, Leadership, Missing, Partition};
+use super::{KnownBrokers, Leadership, Missing, Partition};
 use evidence::query::{Query, promql};
 use evidence::reading::{Data, Reading, Series};
 use evidence::telemetry::LabelRole;
 use evidence::telemetry::spellings::{Spelling, spell_bean};
 use evidence::time::Micros;
 use evidence::values::number::Number;
+use roster::Roster;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What some exporters give as the leader of a partition that has none.
@@ -36,7 +40,7 @@ pub enum Origin {
 /// The leadership metric in a query and its origin; `None` if the result cannot be read as counts.
 pub fn origin_of(query: &str) -> Option<(Origin, String)> {
     // Pages classify every query of an incident, so avoid parsing those that cannot match.
-    if !query.to_ascii_lowercase().contains("leader") {
+    if !query.to_ascii_lowercase().contains("leader") || is_placement_query(query) {
         return None;
     }
     let origin = |name: String| {
@@ -50,7 +54,10 @@ pub fn origin_of(query: &str) -> Option<(Origin, String)> {
             None
         }
     };
-    promql::metric_names(query).into_iter().find_map(origin).filter(|_| counts_leaders(query))
+    // Leaders that follow another measurement, as they do a group's lag, only describe that one.
+    let mut names = promql::metric_names(query).into_iter();
+    let measured = names.find(|name| !name.ends_with("kafka_broker_info"))?;
+    origin(measured).filter(|_| counts_leaders(query))
 }
 
 /// Whether a metric holds the brokers' own leader counts, under any of the supported naming
@@ -71,7 +78,7 @@ fn counts_leaders(query: &str) -> bool {
 }
 
 /// Leadership over time, parsed from one response.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct LeadershipSeries {
     /// The source of the metric.
     pub origin: Origin,
@@ -95,9 +102,8 @@ pub struct LeadershipSeries {
     /// Whether a broker would be noticed if it missed a scrape.
     lists_all_brokers: bool,
     omits_topics: bool,
+    /// Whether the source warned that it left out series.
     is_partial: bool,
-    /// Samples from before this time are not used.
-    window_start: Option<Micros>,
 }
 
 /// The granularity of a response.
@@ -118,6 +124,13 @@ impl Counts {
             Self::Brokers(times) => times.keys().copied().collect(),
         }
     }
+
+    fn at(&self, at: Micros) -> Cow<'_, BTreeMap<String, Count>> {
+        match self {
+            Self::Partitions(partitions) => Cow::Owned(count_leaders_at(partitions, at)),
+            Self::Brokers(times) => times.get(&at).map(Cow::Borrowed).unwrap_or_default(),
+        }
+    }
 }
 
 /// A partition's leader over time. Samples are compact because a response can have a million.
@@ -136,7 +149,7 @@ impl LeaderHistory {
             if value.text() == NO_LEADER {
                 Some(-1)
             } else {
-                i32::try_from(parse_count(value)?).ok()
+                i32::try_from(to_count(value.value())?).ok()
             }
         };
         let samples =
@@ -163,15 +176,16 @@ struct Count {
 }
 
 impl LeadershipSeries {
-    /// Like [`Self::read`], but also respects the query's window and the source's warnings about
-    /// missing data.
+    /// Like [`Self::read`], but also respects the source's warnings about missing data.
     pub fn from_reading(query: &Query, reading: &Reading) -> Option<Self> {
         let Data::Series { series } = &reading.data else { return None };
-        // Pieces of the window that were not answered leave the other pieces whole.
-        let is_partial = reading.truncated.is_some()
-            || reading.missing.len() > usize::from(reading.unanswered.is_some());
-        let window_start = query.ask.is_range().then_some(query.window.start);
-        Some(Self { is_partial, window_start, ..Self::read(query.ask.text(), series)? })
+        Some(Self::read(query.ask.text(), series)?.with_partial(is_partial(reading)))
+    }
+
+    /// In a partial response, a broker without a count is unknown.
+    #[must_use]
+    pub(crate) fn with_partial(self, is_partial: bool) -> Self {
+        Self { is_partial, ..self }
     }
 
     /// Reads partition leaders or counts per broker. `None` if the series are neither.
@@ -228,7 +242,6 @@ impl LeadershipSeries {
                 && !own_label.is_some_and(|label| promql::has_matcher_on(query, label)),
             omits_topics: false,
             is_partial: false,
-            window_start: None,
             times,
             counts,
             brokers,
@@ -249,31 +262,7 @@ impl LeadershipSeries {
 
     /// The unchecked counts at one of its times; see [`Self::distribution`].
     pub fn at(&self, at: Micros, known: &KnownBrokers) -> Leadership {
-        // Prefer addresses from this response, because they cover the same times.
-        let known = if self.known.is_empty() { known } else { &self.known };
-        let counts = match &self.counts {
-            Counts::Partitions(partitions) => count_leaders_at(partitions, at),
-            Counts::Brokers(times) => times.get(&at).cloned().unwrap_or_default(),
-        };
-        // The exporter leaves out brokers that lead nothing, and those that are down.
-        let is_idle = |id: &str| self.origin == Origin::Exporter && known.was_there(id, at);
-        let broker = |id: &String| {
-            let count = counts.get(id).copied().unwrap_or_default();
-            let led = count.led.or_else(|| is_idle(id).then_some(0));
-            Broker {
-                id: id.clone(),
-                led,
-                replicas: count.replicas,
-                group: self.groups.get(id).cloned(),
-                ..Broker::default()
-            }
-        };
-        let brokers = self.brokers.iter().map(broker).collect();
-        let no_leader = self
-            .reports_leaderless
-            .then(|| counts.get(NO_LEADER).and_then(|count| count.led).unwrap_or(0));
-        let only_leaders = self.origin == Origin::Exporter && known.is_empty();
-        Leadership { brokers, no_leader, only_leaders }.among(known, is_idle)
+        Roster::new(self, known).count_at(at)
     }
 
     /// Filters by topic, if the response has topic labels.
@@ -302,6 +291,12 @@ impl LeadershipSeries {
     }
 }
 
+/// Whether the source left out series. Pieces of the window that were not answered leave the other
+/// pieces whole.
+pub(super) fn is_partial(reading: &Reading) -> bool {
+    reading.truncated.is_some() || reading.missing.len() > usize::from(reading.unanswered.is_some())
+}
+
 /// Counts the selected partitions per leader. A broker that leads only other partitions gets zero.
 fn count_leaders_at(partitions: &[LeaderHistory], at: Micros) -> BTreeMap<String, Count> {
     let mut brokers: BTreeMap<i32, u64> = BTreeMap::new();
@@ -323,14 +318,11 @@ fn parse_broker_counts(
     let mut times: BTreeMap<Micros, BTreeMap<String, Count>> = BTreeMap::new();
     for one in series {
         let broker = one.label(label)?;
+        let counts_replicas = one.label(COUNTS_LABEL) == Some(REPLICAS);
         for point in one.points.iter().filter(|point| !point.value.value().is_nan()) {
             let count = times.entry(point.at).or_default().entry(broker.to_owned()).or_default();
-            let sum = if one.label(COUNTS_LABEL) == Some(REPLICAS) {
-                &mut count.replicas
-            } else {
-                &mut count.led
-            };
-            *sum = Some(sum.unwrap_or(0) + parse_count(&point.value)?);
+            let sum = if counts_replicas { &mut count.replicas } else { &mut count.led };
+            *sum = Some(sum.unwrap_or(0) + to_count(point.value.value())?);
         }
     }
     Some(times)
@@ -338,10 +330,12 @@ fn parse_broker_counts(
 
 /// The times at which a broker has several series of the same count, each with one such broker.
 fn find_duplicates<'a>(series: &[&'a Series], label: &str) -> BTreeMap<Micros, &'a str> {
-    let (mut seen, mut duplicates) = (BTreeSet::new(), BTreeMap::new());
+    let (mut seen, mut duplicates) = (BTreeMap::new(), BTreeMap::new());
     for (broker, one) in series.iter().filter_map(|one| Some((one.label(label)?, one))) {
+        let times: &mut BTreeSet<Micros> =
+            seen.entry((broker, one.label(COUNTS_LABEL))).or_default();
         for point in one.points.iter().filter(|point| !point.value.value().is_nan()) {
-            if !seen.insert((broker, one.label(COUNTS_LABEL), point.at)) {
+            if !times.insert(point.at) {
                 duplicates.entry(point.at).or_insert(broker);
             }
         }
@@ -349,8 +343,7 @@ fn find_duplicates<'a>(series: &[&'a Series], label: &str) -> BTreeMap<Micros, &
     duplicates
 }
 
-fn parse_count(number: &Number) -> Option<u64> {
-    let value = number.value();
+fn to_count(value: f64) -> Option<u64> {
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,

@@ -1,26 +1,31 @@
 //! Reduces the response to a Leadership query to what its headline and chart show.
 
 use super::brokers::has_address;
+use super::metrics::is_partial;
 use super::queries::{COUNTS_LABEL, REPLICAS};
 use super::roles::is_context;
-use super::{KnownBrokers, LeadershipSeries, origin_of};
+use super::{Distribution, KnownBrokers, LeadershipSeries, Shortfall, origin_of};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Series};
+use evidence::time::Micros;
 use evidence::values::number::Number;
-use std::collections::BTreeMap;
 
 /// Removes context series and turns leadership metrics into one series of counts per broker. Other
 /// readings stay unchanged.
 ///
 /// A response with nothing but context has the outcome "no data".
 pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
+    let is_partial = is_partial(reading);
     let Data::Series { series } = &mut reading.data else { return };
     let is_leadership = series.iter().any(|one| is_auxiliary(one) || has_partition_labels(one))
         && origin_of(query).is_some();
     if let Some(led) = is_leadership.then(|| LeadershipSeries::read(query, series)).flatten() {
-        *series = count_per_broker(&led);
+        let times = led.times();
+        let distributions =
+            led.with_partial(is_partial).distributions(&times, &KnownBrokers::default());
+        *series = count_per_broker(&times, &distributions);
         reading.headline =
             Headline { unit: "partitions led".to_owned(), ..Headline::of_series(series) };
-        reading.missing.extend(describe_shortfall(&led));
+        reading.missing.extend(describe_shortfall(&distributions));
     } else if is_leadership && series.iter().all(is_auxiliary) {
         series.clear();
         reading.headline = Headline::new("no leader data", "");
@@ -33,29 +38,24 @@ pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
     reading.outcome = Outcome::of_series(series);
 }
 
-fn count_per_broker(led: &LeadershipSeries) -> Vec<Series> {
-    let mut brokers: BTreeMap<(usize, String), Vec<Point>> = BTreeMap::new();
-    for at in led.times() {
-        for (index, broker) in
-            led.distribution(at, &KnownBrokers::default()).counts().brokers.iter().enumerate()
-        {
-            let points = brokers.entry((index, broker.short_name())).or_default();
-            points.extend(broker.led.map(|led| Point { at, value: Number::count(led) }));
-        }
-    }
-    brokers
-        .into_iter()
-        .map(|((_, name), points)| Series::new(vec![("broker".to_owned(), name)], points, 0))
-        .collect()
+/// `distributions` are those at `times`.
+fn count_per_broker(times: &[Micros], distributions: &[Distribution]) -> Vec<Series> {
+    let brokers = distributions.first().into_iter().flat_map(|first| &first.counts().brokers);
+    let series = brokers.enumerate().map(|(position, broker)| {
+        let points = times.iter().zip(distributions).filter_map(|(&at, distribution)| {
+            let led = distribution.counts().brokers.get(position)?.led?;
+            Some(Point { at, value: Number::count(led) })
+        });
+        Series::new(vec![("broker".to_owned(), broker.short_name())], points.collect(), 0)
+    });
+    series.collect()
 }
 
-/// Why the total is unknown, if it is unknown at every time.
-fn describe_shortfall(led: &LeadershipSeries) -> Option<String> {
-    let shortfalls = led
-        .times()
-        .into_iter()
-        .map(|at| led.distribution(at, &KnownBrokers::default()).coverage().shortfall);
-    shortfalls.collect::<Option<Vec<_>>>()?.last().map(ToString::to_string)
+/// Why the total is unknown, if it is unknown at every time. A partial response has said so itself.
+fn describe_shortfall(distributions: &[Distribution]) -> Option<String> {
+    let shortfalls = distributions.iter().map(|distribution| distribution.coverage().shortfall);
+    let last = shortfalls.collect::<Option<Vec<_>>>()?.pop()?;
+    (last != Shortfall::PartialResponse).then(|| last.to_string())
 }
 
 fn has_partition_labels(series: &Series) -> bool {

@@ -4,6 +4,7 @@ pub(super) mod present;
 
 use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES, WARM_UP_SECS};
 use super::roles::Role;
+use super::throttling::select_throttled;
 use evidence::logs::entries::CHANGE_LABEL;
 use evidence::query::promql::context::has_context;
 use evidence::query::promql::quote;
@@ -19,27 +20,12 @@ pub(super) const REPLICAS: &str = "replicas";
 pub enum LeadershipMetric {
     /// Partitions led per broker.
     Leaders,
-    /// The brokers' own leader counts, for comparison with kafka_exporter.
-    BrokerCounts,
-    /// The leader of each partition.
-    Partitions,
-    /// The address of each broker ID.
-    Names,
     /// Local time of followers' fetches, 75th percentile.
     FollowerLocalTime,
     /// Idle share of network processors.
     ProcessorIdle,
-    /// The length of the request queue.
-    RequestQueue,
-    /// Scrape success and duration of the leadership exporter.
-    Scrapes,
-    /// Leaderless partitions.
-    NoLeader,
-    /// Under-replicated partitions per leader.
-    Followers,
-    /// When leadership moved, leaders were elected or partitions were reassigned, to mark charts
-    /// and the timeline.
-    Moves,
+    /// The delay that quotas add, of each broker while it throttles clients.
+    Throttling,
 }
 
 impl LeadershipMetric {
@@ -49,28 +35,11 @@ impl LeadershipMetric {
             Self::Leaders => {
                 "partitions led (kafka_topic_partition_leader of the Kafka exporter, LeaderCount of the replica manager)"
             }
-            Self::BrokerCounts => {
-                "partitions led by the brokers' own count (LeaderCount of the replica manager)"
-            }
-            Self::Partitions => {
-                "leaders of partitions (kafka_topic_partition_leader of the Kafka exporter)"
-            }
-            Self::RequestQueue => {
-                "length of the request queue (kafka_network_requestchannel_requestqueuesize)"
-            }
-            Self::Names => "addresses of brokers (kafka_broker_info)",
+            Self::Throttling => "quota delay (kafka_network_requestmetrics_throttletimems)",
             Self::FollowerLocalTime => {
                 "local time of requests (kafka_network_requestmetrics_localtimems)"
             }
             Self::ProcessorIdle => "idle network processors",
-            Self::Scrapes => "partitions led, whose scrapes could be looked at",
-            Self::NoLeader => {
-                "partitions without a leader (kafka_controller_kafkacontroller_offlinepartitionscount, kafka_topic_partitions)"
-            }
-            Self::Followers => {
-                "partitions without all their followers (kafka_server_replicamanager_underreplicatedpartitions)"
-            }
-            Self::Moves => "leaders of partitions, elections or reassignments",
         }
     }
 }
@@ -101,9 +70,9 @@ const RUNNING: u8 = 3;
 const LONG_INCIDENT_SECS: i64 = 12 * 3_600;
 
 /// A source's metric names and the filters to apply.
-struct Source<'a> {
-    names: &'a [String],
-    only: QueryFilter<'a>,
+pub(super) struct Source<'a> {
+    pub names: &'a [String],
+    pub only: QueryFilter<'a>,
 }
 
 impl Source<'_> {
@@ -119,7 +88,7 @@ impl Source<'_> {
     }
 
     /// Selects the first metric whose lower-case name fits.
-    fn select_first(&self, matchers: &str, predicate: impl Fn(&str) -> bool) -> Option<String> {
+    pub fn select_first(&self, matchers: &str, predicate: impl Fn(&str) -> bool) -> Option<String> {
         self.names
             .iter()
             .find(|name| predicate(&name.to_ascii_lowercase()))
@@ -309,22 +278,6 @@ impl Source<'_> {
             "{measured} and on (job, instance, pod) ({lowest} or {state}) or {starting} or {warming_up} or {running}"
         )
     }
-
-    /// Adds the number of scrapes in each step, which `up` only samples.
-    fn add_scrape_counts(&self, query: String, step_secs: Option<u32>) -> String {
-        let Some(secs) = step_secs else { return query };
-        let up = self.select("up", "");
-        let [total, succeeded] =
-            [("count", "total"), ("sum", "succeeded")].map(|(function, tag)| {
-                add_label(&format!("{function}_over_time({up}[{secs}s])"), "scrapes", tag)
-            });
-        format!("{query} or ({total} or {succeeded}) and on (job) ({query})")
-    }
-
-    /// Selects a leadership metric from either kafka_exporter or the brokers.
-    fn select_any_leaders(&self) -> Option<String> {
-        self.select_first("", |name| name.ends_with(LEADER)).or_else(|| self.select_leader_count())
-    }
 }
 
 /// Selects the partitions below `min.insync.replicas`, with their topics if the source has those.
@@ -370,13 +323,10 @@ pub fn build_queries(
         LeadershipMetric::Leaders if source.build_leaders_query().is_some() => {
             std::iter::once(query).chain(source.build_broker_counts_query()).collect()
         }
-        LeadershipMetric::FollowerLocalTime
-        | LeadershipMetric::ProcessorIdle
-        | LeadershipMetric::RequestQueue => {
+        LeadershipMetric::FollowerLocalTime | LeadershipMetric::ProcessorIdle => {
             vec![source.add_signal_context(wanted, &query, step_secs)]
         }
-        LeadershipMetric::Scrapes => vec![source.add_scrape_counts(query, step_secs)],
-        _ => vec![query],
+        LeadershipMetric::Leaders | LeadershipMetric::Throttling => vec![query],
     }
 }
 
@@ -390,20 +340,14 @@ pub fn query_for(
     only: QueryFilter<'_>,
 ) -> Option<String> {
     let source = Source { names, only };
-    let select_by_suffix = |end: &str| source.select_first("", |name| name.ends_with(end));
     match wanted {
-        LeadershipMetric::Partitions => {
-            source.build_leaders_query().and_then(|leaders| source.add_exporter_context(leaders))
-        }
         LeadershipMetric::Leaders => {
             let counted = source.build_leaders_query().and_then(|leaders| {
                 source.add_exporter_context(format!("count_values(\"broker\", {leaders})"))
             });
             counted.or_else(|| source.build_broker_counts_query())
         }
-        LeadershipMetric::BrokerCounts => source.build_broker_counts_query(),
-        LeadershipMetric::RequestQueue => source.select_bean("requestchannel", "RequestQueueSize"),
-        LeadershipMetric::Names => select_by_suffix("kafka_broker_info"),
+        LeadershipMetric::Throttling => select_throttled(names, only.series),
         LeadershipMetric::FollowerLocalTime => source
             .select_first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
                 name.ends_with("requestmetrics_localtimems")
@@ -420,83 +364,15 @@ pub fn query_for(
                     name.ends_with("requestmetrics_75thpercentile")
                 })
             }),
-        LeadershipMetric::Scrapes => {
-            // The leadership series end when scrapes fail, so a job is recognised by what it
-            // exported within the last hour.
-            let job = |metric: String| format!("group by (job) (last_over_time({metric}[1h]))");
-            let jobs: Vec<String> =
-                [select_by_suffix(LEADER), source.select_leader_count()].into_iter().flatten().map(job).collect();
-            // `or` ignores metric names, so the durations need a label of their own.
-            let durations =
-                add_label(&source.select("scrape_duration_seconds", ""), "unit", "seconds");
-            (!jobs.is_empty()).then(|| {
-                format!(
-                    "({} or {durations}) and on (job) ({})",
-                    source.select("up", ""),
-                    jobs.join(" or ")
-                )
-            })
-        }
-        LeadershipMetric::NoLeader => {
-            let offline = source.select_bean("kafkacontroller", "OfflinePartitionsCount");
-            offline.map(|offline| format!("max({offline})")).or_else(|| {
-                let (all, led) = (select_by_suffix("kafka_topic_partitions")?, select_by_suffix(LEADER)?);
-                // The exporter leaves such partitions out of the leaders, or says -1: every id
-                // counts 1, and -1 counts 0.
-                Some(format!("sum(max by (topic) ({all})) - sum(clamp_max(max by (topic, partition) ({led}) + 1, 1))"))
-            })
-        }
-        LeadershipMetric::Followers => source
-            .select_bean("replicamanager", "UnderReplicatedPartitions")
-            .or_else(|| {
-                source.select_bean("replicamanager", "UnderMinIsrPartitionCount")
-            })
-            .or_else(|| {
-                let (leaders, under_replicated) = (
-                    source.build_leaders_query()?,
-                    select_by_suffix("kafka_topic_partition_under_replicated_partition")?,
-                );
-                Some(format!(
-                    "count_values(\"broker\", {leaders} and on (topic, partition) {under_replicated} == 1)"
-                ))
-            }),
-        LeadershipMetric::Moves => {
-            let reassigning = source.select_bean("replicamanager", "ReassigningPartitions");
-            let timer = "controllerstats_leaderelectionrateandtimems_count";
-            let elected = source.select_first("", |name| name.contains(timer)).or_else(|| {
-                source.select_first("name=\"LeaderElectionRateAndTimeMs\"", |name| {
-                    name.contains("controllerstats_count")
-                })
-            });
-            let unclean = source.select_bean("controllerstats", "UncleanLeaderElectionsPerSec");
-            // The step is five minutes. The extra minute includes the previous scrape, so that no
-            // change falls between steps.
-            let over = |function: &str, metric: Option<String>| {
-                Some(format!("sum({function}({}[6m]))", metric?))
-            };
-            let changes = [
-                (over("changes", source.select_any_leaders()), "Leadership moved in the 6 min before"),
-                (
-                    over("max_over_time", reassigning),
-                    "Partitions were reassigned in the 6 min before",
-                ),
-                (over("increase", elected), "Leaders were elected in the 6 min before"),
-                (over("increase", unclean), "Unclean leader election in the 6 min before"),
-            ];
-            let operands: Vec<String> = changes
-                .into_iter()
-                .filter_map(|(count, description)| Some(build_change_series(&count?, description)))
-                .collect();
-            (!operands.is_empty()).then(|| operands.join(" or "))
-        }
         LeadershipMetric::ProcessorIdle => source
             .select_first("", |name| {
                 name.contains("processor") && name.contains("idle") && !name.contains("handler")
             })
             // Per-processor values are more informative than their average.
             .or_else(|| {
-                source
-                    .select_first("name=\"IdlePercent\"", |name| name.contains("network_processor_value"))
+                source.select_first("name=\"IdlePercent\"", |name| {
+                    name.contains("network_processor_value")
+                })
             })
             .or_else(|| {
                 source.select_first("name=\"NetworkProcessorAvgIdlePercent\"", |name| {
@@ -509,11 +385,6 @@ pub fn query_for(
 /// Whether a query selects leadership moves or reassignments.
 pub fn is_moves_query(query: &str) -> bool {
     query.contains(&format!("\"{CHANGE_LABEL}\""))
-}
-
-/// Builds a series that is present during a change and labelled with its description.
-fn build_change_series(count: &str, description: &str) -> String {
-    add_label(&format!("{count} > 0"), CHANGE_LABEL, description)
 }
 
 /// Adds a label to every series of a vector.

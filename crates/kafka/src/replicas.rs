@@ -1,5 +1,6 @@
 //! Metrics for offline and under-replicated partitions.
 
+use super::placement::is_placement_query;
 use evidence::query::promql;
 use evidence::query::promql::context::has_context;
 use evidence::reading::Series;
@@ -24,7 +25,7 @@ pub enum Missing {
 impl Missing {
     /// Classifies a query; `None` if it counts something else.
     pub fn of(query: &str) -> Option<Self> {
-        if has_context(query) {
+        if has_context(query) || is_placement_query(query) {
             return None;
         }
         let text = query.to_ascii_lowercase();

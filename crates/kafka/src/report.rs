@@ -116,9 +116,11 @@ impl Distribution {
         table
     }
 
-    /// A broker's multiple of [`Totals::even_share`]; empty if the total is unknown.
+    /// A broker's multiple of [`Totals::even_share`]; empty if the total is unknown, or the broker is
+    /// missing.
     pub fn ratio_cell(&self, broker: &Broker) -> Cell {
-        round_ratio(self.totals().zip(broker.led).and_then(|(totals, led)| totals.ratio(led)))
+        let led = broker.led.filter(|_| !self.is_missing(broker));
+        round_ratio(self.totals().zip(led).and_then(|(totals, led)| totals.ratio(led)))
     }
 
     /// Adds sample age and count to a table whose rows are `brokers`.
@@ -138,20 +140,23 @@ impl<'a> Totals<'a> {
         let (counts, led) = (&self.0.counts, broker.led.unwrap_or(0));
         // Brokers that the metric omits would lower the even share.
         let bound = if counts.only_leaders { "at least " } else { "" };
-        let ratio = self.ratio(led).filter(|_| counts.brokers.len() > 1);
+        let ratio = self.find_restored_ratio(led).filter(|_| counts.brokers.len() > 1);
         let ratio = ratio
             .map_or_else(String::new, |ratio| format!(", {bound}{ratio:.2} times an even share"));
         format!("{} leads {led} of {} partitions{ratio}", broker.called(), self.led())
     }
 
-    /// What the column `ratio to balanced` divides by. `None` unless missing brokers make that differ
-    /// from the even share.
+    fn find_restored_ratio(self, led: u64) -> Option<f64> {
+        (self.led() > 0).then(|| led as f64 / self.restored_share())
+    }
+
+    /// `None` unless missing brokers make [`Self::restored_share`] differ from the even share.
     pub fn describe_restored(self) -> Option<String> {
         let counts = &self.0.counts;
         let is_told =
             self.count_reporting() < counts.brokers.len() && counts.no_leader.unwrap_or(0) == 0;
         is_told.then(|| {
-            let (share, brokers) = (self.even_share(), counts.brokers.len());
+            let (share, brokers) = (self.restored_share(), counts.brokers.len());
             format!(
                 "With every broker back, balanced would be {share:.0} on each of {brokers} brokers."
             )
@@ -171,7 +176,7 @@ impl<'a> Totals<'a> {
         if let [(first, most), .., (last, fewest)] = brokers.as_slice()
             && counts.no_leader.unwrap_or(0) == 0
         {
-            let (share, reporting) = (self.reporting_share(), self.count_reporting());
+            let (share, reporting) = (self.even_share(), self.count_reporting());
             sentences.push(if missing.is_empty() {
                 format!("{total}; balanced would be {share:.0} on each of {reporting} brokers.")
             } else {
@@ -194,12 +199,11 @@ impl<'a> Totals<'a> {
     }
 
     /// The rack or node that leads most for its size: name, partitions led, and percentage of its
-    /// even share.
+    /// share among all expected brokers, as stored findings may quote it.
     pub fn heaviest_group(self) -> Option<(String, u64, String)> {
-        let named = self
-            .groups()
-            .into_iter()
-            .filter_map(|(name, group)| Some((name?, group.led, self.group_ratio(&group)?)));
+        let named = self.groups().into_iter().filter_map(|(name, group)| {
+            Some((name?, group.led, self.find_restored_ratio(group.led)? / group.brokers as f64))
+        });
         let (name, led, ratio) = named.max_by(|one, other| one.2.total_cmp(&other.2))?;
         Some((name.to_owned(), led, format_share(ratio)))
     }
@@ -229,6 +233,7 @@ impl<'a> Totals<'a> {
         for (broker, led) in self.by_load() {
             let group = groups.entry(broker.group.as_deref()).or_default();
             group.brokers += 1;
+            group.reporting += u64::from(!self.0.is_missing(broker));
             group.unavailable +=
                 u64::from(broker.out.is_some() || self.0.departed.contains(&broker.id));
             group.led = group.led.saturating_add(led);
@@ -236,8 +241,10 @@ impl<'a> Totals<'a> {
         groups
     }
 
+    /// The mean ratio of its brokers that report.
     fn group_ratio(self, group: &Group) -> Option<f64> {
-        Some(self.ratio(group.led)? / group.brokers as f64)
+        let ratio = self.ratio(group.led).filter(|_| group.reporting > 0)?;
+        Some(ratio / group.reporting as f64)
     }
 }
 
@@ -245,6 +252,7 @@ impl<'a> Totals<'a> {
 #[derive(Default)]
 struct Group {
     brokers: u64,
+    reporting: u64,
     unavailable: u64,
     led: u64,
 }

@@ -7,7 +7,7 @@ use super::levels::Level;
 use super::option::add_lanes;
 use super::paint::Paint;
 use super::plan::{SizedOption, stretch_drawing};
-use super::rows::{Concern, Row};
+use super::rows::{Concern, Overlay, Row};
 use super::table::draw_table;
 use crate::inline::axis::measure;
 use evidence::time::Window;
@@ -69,17 +69,17 @@ impl LeadershipChart {
 
     fn label_lane(&self, row: Row) -> Lane {
         let counts = self.list_labelled(&row).map(|segment| Label {
-            period: row.find_unblocked(segment),
+            period: row.find_uncovered(segment),
             text: segment.describe(),
             paint: Paint::of_level(segment.level),
         });
         let blocked = Paint::Blocked.explain();
-        let stalls = row.blocked.iter().map(|period| Label {
-            period: *period,
-            text: blocked.clone(),
-            paint: Paint::Blocked,
+        let overlays = row.list_overlays().map(|Overlay { period, paint }| Label {
+            period,
+            text: paint.explain(),
+            paint,
         });
-        let labels = counts.chain(stalls).filter(|label| label.period.start < label.period.end);
+        let labels = counts.chain(overlays).filter(|label| label.period.start < label.period.end);
         let shows_stall = row.blocked.last().is_some_and(|last| last.end >= self.at);
         let states = row.states.iter().filter(|state| !(shows_stall && **state == blocked));
         let state = states.map(String::as_str).collect::<Vec<_>>().join(", ");
@@ -88,7 +88,7 @@ impl LeadershipChart {
 }
 
 impl AxisLanes {
-    /// Whether any broker was ever far from its share, missing or blocked.
+    /// Whether any broker was ever far from its share, missing, blocked or throttling.
     pub fn has_exception(&self) -> bool {
         self.lanes.iter().any(|lane| lane.row.concern != Concern::Unremarkable)
     }
@@ -124,8 +124,9 @@ impl AxisLanes {
         let class = match paint {
             Paint::Over => "is-over",
             Paint::Blocked => "is-blocked",
+            Paint::Throttling => "is-blocked is-throttling",
             Paint::Under => "is-under",
-            Paint::Absent | Paint::NoData => "is-absent",
+            Paint::Absent | Paint::Unknown | Paint::NoData => "is-absent",
             Paint::Even | Paint::Unrated => "is-even",
         };
         format_html!(
@@ -142,7 +143,7 @@ impl AxisLanes {
         let state = (!state.is_empty())
             .then(|| format_html!("<span class=\"axis-state\" title=\"{state}\">{state}</span> "));
         let Some(counts) = row.counts else {
-            return state.unwrap_or_else(|| Html::from(Paint::Absent.explain()));
+            return state.unwrap_or_else(|| Html::from(Paint::of_level(row.level).explain()));
         };
         let class = if row.level == Level::Over { "is-over" } else { "" };
         let bar = state.unwrap_or_else(|| {
@@ -186,7 +187,7 @@ impl AxisLanes {
                 [period.start, period.end].map(|at| locate(axis, at).clamp(0.0, 100.0));
             let (colour, size) = match paint {
                 Paint::Over => ("var(--on-solid)", 11),
-                Paint::Blocked => ("var(--surface)", 9),
+                Paint::Blocked | Paint::Throttling => ("var(--surface)", 9),
                 _ => ("var(--text)", 11),
             };
             (measure(text) <= (to - from) / 100.0 * width).then(|| {

@@ -1,4 +1,4 @@
-//! Finds when a broker was missing, overloaded or blocked, and when leadership was even.
+//! Finds when a broker was missing, over its share or blocked, and when leadership was even.
 
 use super::levels::Level;
 use super::share::{Reporting, is_same_total};
@@ -90,7 +90,7 @@ impl<'a> History<'a> {
         })
     }
 
-    pub(crate) fn list_overloads(&self, broker: &LeadershipBroker) -> Vec<Episode> {
+    pub(crate) fn list_excesses(&self, broker: &LeadershipBroker) -> Vec<Episode> {
         self.list_episodes(|period| {
             let led = broker.find_led(period.window.start)?;
             Some(Level::of(Some(led), Some(period.share?)) == Level::Over)

@@ -124,7 +124,7 @@ impl Area {
     pub fn cover(self, axis: Window, period: Window, paint: Paint) -> Self {
         let left = self.locate(axis, period.start).min(self.right - MIN_AREA_WIDTH);
         let right = self.locate(axis, period.end).max(left + MIN_AREA_WIDTH);
-        Self { left, right, ..self }.inset(if paint == Paint::Blocked { 0.24 } else { 0.07 })
+        Self { left, right, ..self }.inset(if paint.is_overlay() { 0.24 } else { 0.07 })
     }
 }
 

@@ -1,5 +1,5 @@
 //! Every sentence about who leads how much: missing brokers first, then faults, then the brokers
-//! that are stalled or overloaded, and last what happened at other times.
+//! that are stalled or over their share, and last what happened at other times.
 
 use super::episodes::{Episode, History, Peak, Rise, is_even};
 use super::levels::Level;
@@ -76,7 +76,7 @@ impl<'a> Writer<'a> {
         let mut sentences: Vec<String> = self.describe_missing().into_iter().collect();
         sentences.extend(self.chart.circumstances.faults.iter().cloned());
         let brokers = self.describe_brokers();
-        // An overloaded or blocked broker is greater news than the rise of all the others.
+        // A broker that is blocked or over its share is greater news than the rise of all the others.
         if self.chart.brokers.iter().any(|broker| self.stands_out(broker)) {
             // After that broker's sentence, "the other brokers" would seem to leave it out.
             sentences
@@ -89,10 +89,10 @@ impl<'a> Writer<'a> {
     }
 
     fn stands_out(&self, broker: &LeadershipBroker) -> bool {
-        broker.is_blocked || self.is_overloaded(broker)
+        broker.is_blocked || self.is_over_share(broker)
     }
 
-    fn is_overloaded(&self, broker: &LeadershipBroker) -> bool {
+    fn is_over_share(&self, broker: &LeadershipBroker) -> bool {
         Level::of(broker.led, self.share) == Level::Over
     }
 
@@ -118,6 +118,9 @@ impl<'a> Writer<'a> {
 
     fn describe_missing(&self) -> Option<String> {
         let names = name_brokers(&self.missing)?;
+        if self.chart.circumstances.is_partial {
+            return Some(format!("The response is partial, and has no count of {names}."));
+        }
         let state = if self.are_missing_gone() { "missing" } else { "not reporting" };
         let shared = self.list_current_absences().into_iter().reduce(intersect);
         let predicate = self.describe_state(self.missing.len(), state, shared);
@@ -130,10 +133,11 @@ impl<'a> Writer<'a> {
             return None;
         }
         let subject = if reporting.brokers == 1 { "broker" } else { "brokers" };
-        let (verb, led) = (self.conjugate_lead(reporting.brokers), format_grouped(reporting.led));
+        let verb = self.conjugate_lead(reporting.brokers);
+        let led = self.describe_partitions(&format_grouped(reporting.led));
         let before = self.measure_rise().map(|rise| format_grouped(rise.before));
         let rise = before.map(|before| format!(", up from {before}")).unwrap_or_default();
-        Some(format!("{opening} {subject} {verb} {led} partitions{rise}."))
+        Some(format!("{opening} {subject} {verb} {led}{rise}."))
     }
 
     /// The blocked brokers, the one that leads most if that is news, and the slow ones.
@@ -151,7 +155,7 @@ impl<'a> Writer<'a> {
             return vec![even];
         }
         if let Some(busiest) = brokers.iter().min_by_key(|broker| Reverse(broker.led))
-            && (is_only_news && self.share.is_some() || self.is_overloaded(busiest))
+            && (is_only_news && self.share.is_some() || self.is_over_share(busiest))
             && !named.iter().any(|broker| broker.name == busiest.name)
         {
             let place = named.partition_point(|broker| broker.is_blocked);
@@ -175,10 +179,10 @@ impl<'a> Writer<'a> {
         let mut range = format_grouped(*fewest);
         range.extend((most > fewest).then(|| format!(" to {}", format_grouped(*most))));
         Some(format!(
-            "Leadership {}: each broker {} {range} of {} partitions.",
+            "Leadership {}: each broker {} {}.",
             self.describe_state(1, "even", episode),
             self.conjugate_lead(1),
-            format_grouped(self.chart.count_reporting().led),
+            self.describe_part(&range),
         ))
     }
 
@@ -189,10 +193,11 @@ impl<'a> Writer<'a> {
         } else {
             broker.is_slow.then(|| self.describe_state(1, "slower than its baseline", None))
         };
-        let overload = self.find_current(self.history.list_overloads(broker));
-        let duration = overload
-            .filter(|_| self.is_overloaded(broker))
-            .map(|episode| self.describe_state(1, "overloaded", Some(episode)));
+        let excess = self.find_current(self.history.list_excesses(broker));
+        let duration = excess.filter(|_| self.is_over_share(broker)).map(|episode| {
+            let verb = if episode.is_ongoing { "has led" } else { "led" };
+            format!("{verb} more than its share {}", self.describe_period(episode))
+        });
         let clauses: Vec<String> =
             self.describe_load(broker).into_iter().chain(stall.or(duration)).collect();
         format!("{} {}.", broker.name, clauses.join(", and "))
@@ -201,11 +206,12 @@ impl<'a> Writer<'a> {
     /// Such as `leads 6 of 8 partitions, 1.50 times an even share`. `None` without an even share.
     fn describe_load(&self, broker: &LeadershipBroker) -> Option<String> {
         let (led, share, reporting) = (broker.led?, self.share?, self.chart.count_reporting());
-        let mut clause = format!("{} {}", self.conjugate_lead(1), format_grouped(led));
-        if self.chart.circumstances.is_total_known {
-            clause += &format!(" of {}", format_grouped(reporting.led));
-        }
-        clause += " partitions";
+        let partitions = if self.chart.circumstances.is_total_known {
+            self.describe_part(&format_grouped(led))
+        } else {
+            self.describe_partitions(&format_grouped(led))
+        };
+        let mut clause = format!("{} {partitions}", self.conjugate_lead(1));
         if self.is_past {
             clause += &format!(" at {}", self.format_time(self.chart.at));
         }
@@ -213,6 +219,18 @@ impl<'a> Writer<'a> {
             clause += &format!(", {}", self.describe_ratio(led as f64 / share));
         }
         Some(clause)
+    }
+
+    /// Such as `9 partitions` or `9 partitions of the topic orders`.
+    fn describe_partitions(&self, count: &str) -> String {
+        format!("{count} partitions{}", self.chart.qualify_partitions())
+    }
+
+    /// Such as `9 of 36 partitions` or `9 of the 12 partitions of the topic orders`.
+    fn describe_part(&self, count: &str) -> String {
+        let article = if self.chart.population.is_some() { "the " } else { "" };
+        let total = format_grouped(self.chart.count_reporting().led);
+        format!("{count} of {article}{}", self.describe_partitions(&total))
     }
 
     /// While a broker is missing, nothing may be called even.
@@ -226,24 +244,25 @@ impl<'a> Writer<'a> {
         self.share.filter(|share| *share >= 1.0)?;
         let brokers = self.chart.brokers.iter();
         let idle: Vec<&LeadershipBroker> = brokers.filter(|one| one.led == Some(0)).collect();
-        Some(format!("{} {} no partitions.", name_brokers(&idle)?, self.conjugate_lead(idle.len())))
+        let (names, verb) = (name_brokers(&idle)?, self.conjugate_lead(idle.len()));
+        Some(format!("{names} {verb} {}.", self.describe_partitions("no")))
     }
 
-    /// The worst overload, absence and stalls that do not include the chosen time.
+    /// The worst excess over a share, absence and stalls that do not include the chosen time.
     fn describe_other_times(&self) -> Vec<String> {
         let mut stalls = self.list_at_other_times(|broker| self.history.list_stalls(broker));
         let mut sentences = Vec::new();
-        if let Some((overload, peak)) = self.find_worst_overload(&stalls) {
-            let own_stall = stalls.iter().position(|stall| stall.coincides_with(&overload));
+        if let Some((excess, peak)) = self.find_worst_excess(&stalls) {
+            let own_stall = stalls.iter().position(|stall| stall.coincides_with(&excess));
             let blocked = own_stall.map(|index| stalls.remove(index).episode).map(|episode| {
                 format!(", and {}", self.describe_state(1, "blocked", Some(episode)))
             });
             sentences.push(format!(
-                "{} led up to {} partitions, {}, {}{}.",
-                overload.broker.name,
-                format_grouped(peak.led),
+                "{} led up to {}, {}, {}{}.",
+                excess.broker.name,
+                self.describe_partitions(&format_grouped(peak.led)),
                 self.describe_ratio(peak.ratio),
-                self.describe_period(overload.episode),
+                self.describe_period(excess.episode),
                 blocked.unwrap_or_default(),
             ));
         }
@@ -256,19 +275,16 @@ impl<'a> Writer<'a> {
         sentences
     }
 
-    /// An overload during which the broker was blocked, or else the longest.
-    fn find_worst_overload(
-        &self,
-        stalls: &[BrokerEpisode<'a>],
-    ) -> Option<(BrokerEpisode<'a>, Peak)> {
-        let overloads = self.list_at_other_times(|broker| self.history.list_overloads(broker));
-        let measured = overloads.into_iter().filter_map(|overload| {
-            Some((overload, self.history.find_peak(overload.broker, overload.episode.window)?))
+    /// An excess during which the broker was blocked, or else the longest.
+    fn find_worst_excess(&self, stalls: &[BrokerEpisode<'a>]) -> Option<(BrokerEpisode<'a>, Peak)> {
+        let excesses = self.list_at_other_times(|broker| self.history.list_excesses(broker));
+        let measured = excesses.into_iter().filter_map(|excess| {
+            Some((excess, self.history.find_peak(excess.broker, excess.episode.window)?))
         });
-        measured.max_by_key(|(overload, peak)| {
-            let was_blocked = stalls.iter().any(|stall| stall.coincides_with(overload));
+        measured.max_by_key(|(excess, peak)| {
+            let was_blocked = stalls.iter().any(|stall| stall.coincides_with(excess));
             // Brokers are scraped one after another, so seconds do not tell durations apart.
-            (was_blocked, (overload.episode.window.secs() + 30) / 60, peak.led)
+            (was_blocked, (excess.episode.window.secs() + 30) / 60, peak.led)
         })
     }
 
@@ -282,11 +298,11 @@ impl<'a> Writer<'a> {
         let together = absences.iter().filter(|one| self.describe_period(one.episode) == period);
         let brokers: Vec<&LeadershipBroker> = together.map(|absence| absence.broker).collect();
         Some(format!(
-            "{} {}, and the others went from {} to {} partitions.",
+            "{} {}, and the others went from {} to {}.",
             name_brokers(&brokers)?,
             self.describe_state(brokers.len(), "missing", Some(longest)),
             format_grouped(rise.before),
-            format_grouped(rise.after),
+            self.describe_partitions(&format_grouped(rise.after)),
         ))
     }
 

@@ -6,7 +6,7 @@
 use super::frame::{Area, Frame, SMALL_TEXT};
 use super::levels::Level;
 use super::paint::Paint;
-use super::rows::{Concern, Row};
+use super::rows::{Concern, Overlay, Row};
 use super::scene::{Scene, format_time};
 use super::segments::Segment;
 use super::text::{Pen, add_title, shorten_name};
@@ -48,8 +48,8 @@ impl Labels<'_> {
             svg += self.draw_name(row, lane, is_alone);
             let labelled = self.scene.chart.list_labelled(row);
             svg.extend(labelled.map(|one| self.label_segment(row, one, lane, axis)));
-            for period in &row.blocked {
-                svg += self.label_blocked(lane.cover(axis, *period, Paint::Blocked));
+            for Overlay { period, paint } in row.list_overlays() {
+                svg += self.label_overlay(lane.cover(axis, period, paint), paint);
             }
             if is_alone && !self.scene.is_aligned() {
                 svg += self.draw_value(row, lane, true);
@@ -104,16 +104,18 @@ impl Labels<'_> {
         area.right + 0.65 * self.font
     }
 
-    /// A label ends where a stall begins, and is left out unless it fits. It avoids the line of the
+    /// A label ends where an overlay begins, and is left out unless it fits. It avoids the line of the
     /// chosen time if there is room after that.
     fn label_segment(&self, row: &Row, segment: &Segment, lane: Area, axis: Window) -> Html {
         let text = segment.describe();
         let pen = match segment.level {
             Level::Over => Pen::new(self.font, "var(--on-solid)").bold(true),
             Level::Even | Level::Unrated => Pen::new(self.font, SECONDARY),
-            Level::Under | Level::Absent | Level::NoData => Pen::new(self.font, TEXT),
+            Level::Under | Level::Unknown | Level::Absent | Level::NoData => {
+                Pen::new(self.font, TEXT)
+            }
         };
-        let Window { start, end: free_until } = row.find_unblocked(segment);
+        let Window { start, end: free_until } = row.find_uncovered(segment);
         let (first, last) = (lane.locate(axis, start) + PADDING, lane.locate(axis, free_until));
         let after_cursor = self.scene.find_cursor().map(|at| lane.locate(axis, at) + PADDING);
         let width = pen.measure(&text);
@@ -126,8 +128,8 @@ impl Labels<'_> {
         pen.fit(&text, room).write(&text, left, lane.middle())
     }
 
-    fn label_blocked(&self, area: Area) -> Html {
-        let text = Paint::Blocked.explain();
+    fn label_overlay(&self, area: Area, paint: Paint) -> Html {
+        let text = paint.explain();
         let font = (SMALL_TEXT * self.font).min(0.85 * area.height());
         let pen = Pen::new(font, "var(--surface)").bold(true);
         if pen.measure(&text) + PADDING > area.width() {
@@ -148,7 +150,7 @@ impl Labels<'_> {
         states.retain(|state| !is_in_lane(state));
         let has_fault = row.has_fault && !states.is_empty();
         if row.counts.is_none() && (has_fault || states.is_empty()) {
-            states.push(Paint::Absent.explain());
+            states.push(self.scene.chart.explain_absence());
         }
         let text = states.join(", ");
         let pen = |colour| {

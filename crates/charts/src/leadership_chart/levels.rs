@@ -1,5 +1,6 @@
 //! How far each broker is from the even share, over time.
 
+use super::paint::Paint;
 use super::{LeadershipBroker, LeadershipChart};
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
@@ -18,6 +19,8 @@ pub(super) enum Level {
     Unrated,
     Even,
     Under,
+    /// A partial response has no count of it.
+    Unknown,
     /// It does not report, while others do.
     Absent,
     Over,
@@ -53,11 +56,24 @@ struct Period {
 }
 
 impl LeadershipChart {
+    /// Like [`Level::of`], but it does not blame a broker that the response left out.
+    pub(super) fn rate(&self, led: Option<u64>, even_share: Option<f64>) -> Level {
+        match led {
+            None if self.circumstances.is_partial => Level::Unknown,
+            _ => Level::of(led, even_share),
+        }
+    }
+
+    /// What stands in the place of a count that is missing.
+    pub(crate) fn explain_absence(&self) -> String {
+        Paint::of_level(self.rate(None, None)).explain()
+    }
+
     /// The intervals of each broker, in the order of the brokers. They follow each other without a
     /// gap, from the first count in the chart's window to the last.
     pub(super) fn list_intervals(&self) -> Vec<Vec<Interval>> {
         let periods = self.list_periods();
-        self.brokers.iter().map(|broker| join_periods(broker, &periods)).collect()
+        self.brokers.iter().map(|broker| join_periods(self, broker, &periods)).collect()
     }
 
     fn list_periods(&self) -> Vec<Period> {
@@ -78,11 +94,16 @@ impl LeadershipChart {
     }
 }
 
-fn join_periods(broker: &LeadershipBroker, periods: &[Period]) -> Vec<Interval> {
+fn join_periods(
+    chart: &LeadershipChart,
+    broker: &LeadershipBroker,
+    periods: &[Period],
+) -> Vec<Interval> {
     let mut intervals: Vec<Interval> = Vec::new();
     for period in periods {
         let led = broker.find_led(period.window.start);
-        let level = if period.has_data { Level::of(led, period.even_share) } else { Level::NoData };
+        let level =
+            if period.has_data { chart.rate(led, period.even_share) } else { Level::NoData };
         match intervals.last_mut() {
             Some(last) if last.led == led && last.level == level => {
                 last.window.end = period.window.end;

@@ -60,7 +60,7 @@ pub(super) fn add_lanes(
         if !areas.is_empty() {
             let outline = paint.outline().unwrap_or("var(--surface)");
             let style = ItemStyle::new().color(paint.fill()).border_color(outline);
-            let border_width = if paint == Paint::Blocked { 0.0 } else { 1.0 };
+            let border_width = if paint.is_overlay() { 0.0 } else { 1.0 };
             chart = chart.series(draw_areas(&areas, style.border_width(border_width)));
         }
     }
@@ -73,8 +73,9 @@ pub(super) fn add_lanes(
 }
 
 fn list_periods(row: &Row, paint: Paint) -> Vec<Window> {
-    if paint == Paint::Blocked {
-        return row.blocked.clone();
+    if paint.is_overlay() {
+        let overlays = row.list_overlays().filter(|overlay| overlay.paint == paint);
+        return overlays.map(|overlay| overlay.period).collect();
     }
     let segments = row.segments.iter().filter(|segment| Paint::of_level(segment.level) == paint);
     segments.map(|segment| segment.window).collect()

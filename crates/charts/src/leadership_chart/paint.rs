@@ -13,20 +13,24 @@ pub(super) enum Paint {
     Even,
     Under,
     Blocked,
+    Throttling,
     Absent,
+    Unknown,
     Unrated,
     NoData,
 }
 
 impl Paint {
     /// An exception is drawn last, so that it stays visible however short it is.
-    pub(crate) const DRAWING_ORDER: [Self; 7] = [
+    pub(crate) const DRAWING_ORDER: [Self; 9] = [
         Self::NoData,
         Self::Unrated,
         Self::Even,
         Self::Under,
+        Self::Unknown,
         Self::Absent,
         Self::Over,
+        Self::Throttling,
         Self::Blocked,
     ];
 
@@ -36,9 +40,15 @@ impl Paint {
             Level::Unrated => Self::Unrated,
             Level::Even => Self::Even,
             Level::Under => Self::Under,
+            Level::Unknown => Self::Unknown,
             Level::Absent => Self::Absent,
             Level::Over => Self::Over,
         }
+    }
+
+    /// Whether it is a narrow bar on top of a lane, rather than the lane's own colour.
+    pub fn is_overlay(self) -> bool {
+        matches!(self, Self::Blocked | Self::Throttling)
     }
 
     pub fn fill(self) -> &'static str {
@@ -47,7 +57,8 @@ impl Paint {
             Self::Even => "var(--share-even)",
             Self::Under => "var(--share-under)",
             Self::Blocked => "var(--text)",
-            Self::Absent => HATCH,
+            Self::Throttling => "var(--text-secondary)",
+            Self::Absent | Self::Unknown => HATCH,
             Self::Unrated => "var(--baseline)",
             Self::NoData => "var(--surface)",
         }
@@ -55,7 +66,7 @@ impl Paint {
 
     /// The fills that are close to the background need one.
     pub fn outline(self) -> Option<&'static str> {
-        matches!(self, Self::Absent | Self::Unrated | Self::NoData)
+        matches!(self, Self::Absent | Self::Unknown | Self::Unrated | Self::NoData)
             .then_some("var(--border-strong)")
     }
 
@@ -65,7 +76,9 @@ impl Paint {
             Self::Even => "Near the even share".to_owned(),
             Self::Under => format!("Under {UNDER_RATIO} times the even share"),
             Self::Blocked => "Blocked".to_owned(),
+            Self::Throttling => "Throttles clients".to_owned(),
             Self::Absent => "Not reporting".to_owned(),
+            Self::Unknown => "Unknown".to_owned(),
             Self::Unrated => "Even share unknown".to_owned(),
             Self::NoData => "No data".to_owned(),
         }

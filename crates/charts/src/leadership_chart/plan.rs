@@ -59,7 +59,7 @@ impl LeadershipChart {
         let intervals = self.list_intervals();
         let scene = Scene::new(self, &intervals, layout);
         let description = self.find_shown_headline().map_or_else(
-            || "Partitions led by each broker.".to_owned(),
+            || format!("Partitions{} led by each broker.", self.qualify_partitions()),
             |headline| format!("{} {}", headline.lead, headline.rest).trim_end().to_owned(),
         );
         let sizes = if scene.rows.is_empty() {

@@ -1,7 +1,10 @@
 //! Which brokers get a row of their own, and which share one.
 
 use super::levels::{Interval, Level, OVER_RATIO};
-use super::segments::{Segment, join_blocked, join_intervals, list_most_remarkable, measure_time};
+use super::paint::Paint;
+use super::segments::{
+    Segment, join_intervals, join_periods, list_most_remarkable, measure_time, subtract_periods,
+};
 use super::{LeadershipBroker, LeadershipChart};
 use crate::inline::Tone;
 use evidence::display::format_grouped;
@@ -11,7 +14,7 @@ use std::cmp::Reverse;
 /// Why a broker deserves a row. Earlier concerns get theirs first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Concern {
-    /// Blocked, overloaded or damaged.
+    /// Blocked, throttling, over its share or damaged.
     Strained,
     Absent,
     Underused,
@@ -22,7 +25,7 @@ impl Concern {
     fn of_level(level: Level) -> Self {
         match level {
             Level::Over => Self::Strained,
-            Level::Absent => Self::Absent,
+            Level::Absent | Level::Unknown => Self::Absent,
             Level::Under => Self::Underused,
             Level::NoData | Level::Unrated | Level::Even => Self::Unremarkable,
         }
@@ -57,6 +60,7 @@ pub(super) struct Row {
     pub concern: Concern,
     pub segments: Vec<Segment>,
     pub blocked: Vec<Window>,
+    throttled: Vec<Window>,
     /// The level at the chosen time, to which the remaining fields also refer.
     pub level: Level,
     pub counts: Option<Counts>,
@@ -66,12 +70,26 @@ pub(super) struct Row {
     pub has_fault: bool,
 }
 
+/// A labelled bar on top of a lane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Overlay {
+    pub period: Window,
+    pub paint: Paint,
+}
+
 impl Row {
-    /// The part of a segment before the first stall that covers it.
-    pub fn find_unblocked(&self, segment: &Segment) -> Window {
+    /// They do not overlap: a stall is the greater news, and interrupts the bar of throttling.
+    pub fn list_overlays(&self) -> impl Iterator<Item = Overlay> {
+        let stalls = self.blocked.iter().map(|&period| Overlay { period, paint: Paint::Blocked });
+        let throttled = subtract_periods(&self.throttled, &self.blocked).into_iter();
+        stalls.chain(throttled.map(|period| Overlay { period, paint: Paint::Throttling }))
+    }
+
+    /// The part of a segment before the first overlay that covers it.
+    pub fn find_uncovered(&self, segment: &Segment) -> Window {
         let Window { start, end } = segment.window;
-        let stalls = self.blocked.iter().filter(|period| period.end > start);
-        Window { start, end: stalls.map(|period| period.start).fold(end, Ord::min) }
+        let covers = self.blocked.iter().chain(&self.throttled).filter(|period| period.end > start);
+        Window { start, end: covers.map(|period| period.start).fold(end, Ord::min) }
     }
 }
 
@@ -79,6 +97,7 @@ struct Member<'a> {
     broker: &'a LeadershipBroker,
     intervals: &'a [Interval],
     blocked: Vec<Window>,
+    throttled: Vec<Window>,
     level: Level,
     rank: Rank,
 }
@@ -91,7 +110,8 @@ struct Rank {
     has_fault: Reverse<bool>,
     still_applies: Reverse<bool>,
     was_blocked: Reverse<bool>,
-    /// For how long the concern applied, in microseconds.
+    /// For how long the concern applied, in microseconds. Throttling does not count, because some
+    /// clusters always enforce a quota.
     length: Reverse<i64>,
     excess: Reverse<Option<u64>>,
 }
@@ -114,11 +134,13 @@ impl<'a> Member<'a> {
         axis: Option<Window>,
     ) -> Self {
         let intervals = if axis.is_some() { intervals } else { &[] };
-        let blocked = axis.map_or_else(Vec::new, |axis| join_blocked(broker.blocked.clone(), axis));
+        let [blocked, throttled] = [&broker.blocked, &broker.throttled]
+            .map(|periods| axis.map_or_else(Vec::new, |axis| join_periods(periods.clone(), axis)));
         let current = if has_fault(broker) { Concern::Strained } else { Concern::of_level(level) };
         let past = intervals.iter().map(|interval| Concern::of_level(interval.level));
+        let has_overlay = !blocked.is_empty() || !throttled.is_empty();
         let concern =
-            if blocked.is_empty() { past.fold(current, Concern::min) } else { Concern::Strained };
+            if has_overlay { Concern::Strained } else { past.fold(current, Concern::min) };
         let concerning = intervals.iter().filter(|one| Concern::of_level(one.level) == concern);
         let periods = concerning.map(|interval| interval.window).chain(blocked.iter().copied());
         let length = periods.map(measure_time).fold(0, i64::saturating_add);
@@ -130,7 +152,7 @@ impl<'a> Member<'a> {
             length: Reverse(length),
             excess: Reverse(broker.led.filter(|_| level == Level::Over)),
         };
-        Self { broker, intervals, blocked, level, rank }
+        Self { broker, intervals, blocked, throttled, level, rank }
     }
 
     fn to_row(&self, axis: Option<Window>) -> Row {
@@ -139,6 +161,7 @@ impl<'a> Member<'a> {
             concern: self.rank.concern,
             segments: axis.map_or_else(Vec::new, |axis| join_intervals(self.intervals, axis)),
             blocked: self.blocked.clone(),
+            throttled: self.throttled.clone(),
             level: self.level,
             counts: Counts::of(self.broker.led.into_iter()),
             states: list_states(self.broker).map(str::to_owned).collect(),
@@ -151,12 +174,17 @@ impl<'a> Member<'a> {
 fn share_row(name: String, concern: Concern, members: &[Member<'_>], axis: Option<Window>) -> Row {
     let lanes: Vec<&[Interval]> = members.iter().map(|member| member.intervals).collect();
     let blocked = members.iter().flat_map(|member| member.blocked.iter().copied()).collect();
+    let throttled = members.iter().flat_map(|member| member.throttled.iter().copied()).collect();
     let counts = Counts::of(members.iter().filter_map(|member| member.broker.led));
-    let reporting = members.iter().filter(|member| member.broker.led.is_some());
+    let rated = members.iter().filter(|member| member.broker.led.is_some() || counts.is_none());
+    let level = rated.map(|member| member.level).max().unwrap_or(Level::Absent);
     let mut states: Vec<&str> = members.iter().flat_map(|one| list_states(one.broker)).collect();
     if counts.is_some() {
         let absent = members.iter().filter(|member| member.broker.led.is_none());
-        states.extend(absent.map(|_| "Not reporting"));
+        states.extend(absent.map(|member| match member.level {
+            Level::Unknown => "Unknown",
+            _ => "Not reporting",
+        }));
     }
     states.sort_unstable();
     let count_state = |same: &[&str]| {
@@ -169,8 +197,9 @@ fn share_row(name: String, concern: Concern, members: &[Member<'_>], axis: Optio
         concern,
         segments: axis
             .map_or_else(Vec::new, |axis| join_intervals(&list_most_remarkable(&lanes), axis)),
-        blocked: axis.map_or_else(Vec::new, |axis| join_blocked(blocked, axis)),
-        level: reporting.map(|member| member.level).max().unwrap_or(Level::Absent),
+        blocked: axis.map_or_else(Vec::new, |axis| join_periods(blocked, axis)),
+        throttled: axis.map_or_else(Vec::new, |axis| join_periods(throttled, axis)),
+        level,
         counts,
         states: states.chunk_by(|one, next| one == next).filter_map(count_state).collect(),
         has_fault: members.iter().any(|member| has_fault(member.broker)),
@@ -202,7 +231,7 @@ impl LeadershipChart {
         let even_share = self.even_share();
         let mut members: Vec<Member<'_>> = (self.brokers.iter().zip(intervals))
             .filter(|(broker, _)| !broker.is_hidden)
-            .map(|(broker, own)| Member::new(broker, Level::of(broker.led, even_share), own, axis))
+            .map(|(broker, own)| Member::new(broker, self.rate(broker.led, even_share), own, axis))
             .collect();
         // Unremarkable brokers stay in the order of their names.
         members.sort_by_key(|one| {
@@ -225,7 +254,7 @@ impl LeadershipChart {
     }
 }
 
-/// Every concern keeps a row, so that many overloaded brokers cannot hide an absent one.
+/// Every concern keeps a row, so that many strained brokers cannot hide an absent one.
 fn fold(members: &[Member<'_>], axis: Option<Window>, max_rows: usize) -> Vec<Row> {
     let groups: Vec<&[Member<'_>]> =
         members.chunk_by(|one, next| one.rank.concern == next.rank.concern).collect();

@@ -82,7 +82,7 @@ impl<'a> Scene<'a> {
     /// that it is missing.
     pub fn describe_value(&self, row: &Row, names_absence: bool) -> String {
         let Some(counts) = row.counts else {
-            return if names_absence { Paint::Absent.explain() } else { String::new() };
+            return if names_absence { self.chart.explain_absence() } else { String::new() };
         };
         let has_ratio = row.level == Level::Over && counts.least == counts.most;
         match self.chart.find_ratio(counts.most).filter(|_| has_ratio) {
@@ -104,8 +104,8 @@ impl<'a> Scene<'a> {
     /// What occurs in the lanes.
     pub(crate) fn list_paints(&self) -> BTreeSet<Paint> {
         let segments = self.rows.iter().flat_map(|row| &row.segments);
-        let blocked = self.rows.iter().flat_map(|row| &row.blocked).map(|_| Paint::Blocked);
-        segments.map(|segment| Paint::of_level(segment.level)).chain(blocked).collect()
+        let overlays = self.rows.iter().flat_map(Row::list_overlays).map(|overlay| overlay.paint);
+        segments.map(|segment| Paint::of_level(segment.level)).chain(overlays).collect()
     }
 }
 

@@ -39,7 +39,7 @@ impl Segment {
     /// Its count, or else why it has none.
     pub fn describe(&self) -> String {
         match self.level {
-            Level::Absent | Level::NoData => Paint::of_level(self.level).explain(),
+            Level::Absent | Level::Unknown | Level::NoData => Paint::of_level(self.level).explain(),
             _ => self.find_usual_counts().map(Counts::describe).unwrap_or_default(),
         }
     }
@@ -81,7 +81,7 @@ pub(super) fn join_intervals(intervals: &[Interval], axis: Window) -> Vec<Segmen
 }
 
 /// The parts of the periods that are on the axis, in time order and without overlaps.
-pub(super) fn join_blocked(mut periods: Vec<Window>, axis: Window) -> Vec<Window> {
+pub(super) fn join_periods(mut periods: Vec<Window>, axis: Window) -> Vec<Window> {
     periods.retain(|period| period.start <= axis.end && period.end > axis.start);
     periods.sort_by_key(|period| period.start);
     let sliver = measure_time(axis) / SLIVER_PARTS;
@@ -96,6 +96,20 @@ pub(super) fn join_blocked(mut periods: Vec<Window>, axis: Window) -> Vec<Window
         }
     }
     joined
+}
+
+/// The parts of `periods` that lie outside `covered`. Both are in time order.
+pub(super) fn subtract_periods(periods: &[Window], covered: &[Window]) -> Vec<Window> {
+    let mut parts = Vec::new();
+    for &Window { mut start, end } in periods {
+        for cover in covered.iter().filter(|cover| cover.start < end) {
+            parts.push(Window { start, end: cover.start });
+            start = start.max(cover.end);
+        }
+        parts.push(Window { start, end });
+    }
+    parts.retain(|part| part.start < part.end);
+    parts
 }
 
 /// The same intervals without their counts, so that only a change of level ends one.

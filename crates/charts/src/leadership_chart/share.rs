@@ -52,7 +52,8 @@ impl LeadershipChart {
     /// Like [`Self::even_share`], for any time that the brokers' spans cover.
     pub fn even_share_at(&self, time: Micros) -> Option<f64> {
         let reporting = self.count_past_reporting(time);
-        reporting.mean().filter(|_| self.accounts_for_all(reporting, time))
+        let share = reporting.mean().filter(|_| !self.circumstances.is_partial);
+        share.filter(|_| self.accounts_for_all(reporting, time))
     }
 
     /// The brokers that report at the chosen time.

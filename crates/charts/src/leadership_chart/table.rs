@@ -17,7 +17,7 @@ const MAX_PERIODS: usize = 3;
 pub(super) fn draw_table(chart: &LeadershipChart, intervals: &[Vec<Interval>]) -> Html {
     let draw_row = |(broker, intervals): (&LeadershipBroker, &Vec<Interval>)| {
         let name = &broker.name;
-        let led = broker.led.map_or_else(|| Paint::Absent.explain(), format_grouped);
+        let led = broker.led.map_or_else(|| chart.explain_absence(), format_grouped);
         let mut remarks: Vec<String> = list_states(broker).map(|one| format!("{one}.")).collect();
         if let Some(window) = chart.window {
             remarks.extend(describe_history(broker, intervals, window));
@@ -31,8 +31,9 @@ pub(super) fn draw_table(chart: &LeadershipChart, intervals: &[Vec<Interval>]) -
     let rows: Html = chart.brokers.iter().zip(intervals).map(draw_row).collect();
     format_html!(
         "<table class=\"table\"><thead><tr><th scope=\"col\">Broker</th>\
-         <th class=\"number\" scope=\"col\">Partitions led at {}</th><th scope=\"col\">Remarks</th>\
+         <th class=\"number\" scope=\"col\">Partitions{} led at {}</th><th scope=\"col\">Remarks</th>\
          </tr></thead><tbody>{rows}</tbody></table>",
+        chart.qualify_partitions(),
         format_time(chart.window, chart.at)
     )
 }
@@ -48,13 +49,16 @@ fn describe_history(
         let periods = levels.iter().filter(|interval| interval.level == level);
         describe_periods(Paint::of_level(level), periods.map(|interval| interval.window), window)
     };
-    let blocked = broker.blocked.iter().copied().filter(|period| period.overlaps(window));
-    let sentences = [Level::Over, Level::Absent, Level::Under].map(describe_level);
-    sentences
-        .into_iter()
-        .chain([describe_periods(Paint::Blocked, blocked, window)])
-        .flatten()
-        .collect()
+    let describe_overlay = |paint: Paint, periods: &[Window]| {
+        let shown = periods.iter().copied().filter(|period| period.overlaps(window));
+        describe_periods(paint, shown, window)
+    };
+    let overlays = [
+        describe_overlay(Paint::Blocked, &broker.blocked),
+        describe_overlay(Paint::Throttling, &broker.throttled),
+    ];
+    let sentences = [Level::Over, Level::Absent, Level::Unknown, Level::Under].map(describe_level);
+    sentences.into_iter().chain(overlays).flatten().collect()
 }
 
 fn describe_periods(

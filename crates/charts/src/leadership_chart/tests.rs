@@ -34,7 +34,7 @@ fn chart(counts: &[Vec<Option<u64>>], at: usize) -> LeadershipChart {
     }
 }
 
-/// In the second of three hours, b1 is absent, b2 is blocked and the last broker is overloaded.
+/// In the second of three hours, b1 is absent, b2 is blocked and the last broker is over its share.
 fn incident(brokers: usize, at: usize) -> LeadershipChart {
     let mut counts = vec![vec![Some(100); 3]; brokers];
     (counts[1][1], counts[brokers - 1][1]) = (None, Some(200));
@@ -91,7 +91,7 @@ fn a_gap_of_the_source_blames_no_broker() {
 }
 
 #[test]
-fn blocked_and_overloaded_brokers_get_lanes_first_and_unremarkable_ones_fold() {
+fn blocked_and_busy_brokers_get_lanes_first_and_unremarkable_ones_fold() {
     for layout in LAYOUTS {
         assert_eq!(list_names(&incident(100, 2), layout), ["b2", "b99", "b1", "97 others"]);
     }
@@ -100,7 +100,7 @@ fn blocked_and_overloaded_brokers_get_lanes_first_and_unremarkable_ones_fold() {
 }
 
 #[test]
-fn many_overloaded_brokers_do_not_hide_an_absent_one() {
+fn many_busy_brokers_do_not_hide_an_absent_one() {
     let mut counts = vec![vec![Some(100), Some(109)]; 100];
     counts[..10].fill(vec![Some(200), Some(109)]);
     counts[50][0] = None;
@@ -212,4 +212,31 @@ fn a_figure_on_a_shared_axis_has_lanes_alone() {
     assert_eq!(view(&chart, LeadershipLayout::Figure).axis, window);
     let options = chart.lay_out(LeadershipLayout::Figure).list_options();
     assert!(options.iter().all(|option| !option.json.contains("\"bar\"")), "{options:?}");
+}
+
+#[test]
+fn a_broker_that_throttles_gets_a_lane_with_a_bar_that_a_stall_interrupts() {
+    let mut chart = chart(&vec![vec![Some(9); 4]; 30], 3);
+    chart.brokers[7].throttled = vec![hours(0, 4)];
+    assert_eq!(list_names(&chart, LeadershipLayout::Page), ["b7", "29 others"]);
+    for layout in [LeadershipLayout::Page, LeadershipLayout::Figure] {
+        assert!(draw(&chart, layout).html.as_str().contains("600\">Throttles clients</text>"));
+    }
+    chart.brokers[7].blocked = vec![hours(1, 2)];
+    let rows = view(&chart, LeadershipLayout::Page).rows;
+    let periods: Vec<Window> = rows[0].list_overlays().map(|overlay| overlay.period).collect();
+    assert_eq!(periods, [hours(1, 2), hours(0, 1), hours(2, 4)]);
+    let lanes = chart.lay_out_on_axis(hours(0, 4), 5);
+    assert_eq!(lanes.to_html("").as_str().matches("<b>Throttles clients</b>").count(), 2);
+    assert!(lanes.table.as_str().contains("Throttles clients from 00:00 on."));
+}
+
+#[test]
+fn a_partial_response_colours_no_lane_by_share() {
+    let mut chart = chart(&[vec![Some(1), None], vec![Some(9); 2], vec![Some(2); 2]], 1);
+    (chart.circumstances.is_partial, chart.circumstances.is_unreliable) = (true, true);
+    let levels: Vec<Level> = chart.list_intervals().concat().iter().map(|one| one.level).collect();
+    assert_eq!(levels, [Level::Unrated, Level::Unknown, Level::Unrated, Level::Unrated]);
+    let html = draw(&chart, LeadershipLayout::Page).html.into_string();
+    assert!(html.contains("data-broker=\"b0\">Unknown<") && !html.contains("reporting<"), "{html}");
 }

@@ -1,6 +1,7 @@
 //! Titles a query. A query of metrics is named after its metric, and is never put into words, because
 //! a paraphrase that misses one operator describes another measurement.
 
+mod kafka;
 mod outline;
 mod search;
 
@@ -10,6 +11,7 @@ use crate::telemetry::{LabelRole, POD_SUFFIX, name_subject, workload_of_pod};
 use outline::Outline;
 use serde::{Deserialize, Serialize};
 
+pub use self::kafka::{PLACEMENT_LABEL, THROTTLING_LABEL};
 pub use outline::{MetricUse, Statistic};
 
 /// Two metrics with long names fit.
@@ -50,13 +52,8 @@ pub fn title_described_query(spec: &QuerySpec, description: &MetricDescription) 
         QuerySpec::PromqlRange { text, .. } if covers_request_path(text) => {
             "Request path metrics".to_owned()
         }
-        QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text }
-            if text.contains("count_values") && text.contains("partition_leader") =>
-        {
-            "Partitions led per broker".to_owned()
-        }
         QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text } => {
-            title_metrics(text, description)
+            self::kafka::title_leadership(text).unwrap_or_else(|| title_metrics(text, description))
         }
         QuerySpec::QueryString { text, .. } => format!("Logs matching {text}"),
         QuerySpec::QueryDsl { index, text, .. } => match (spec.exploration(), spec.kql()) {

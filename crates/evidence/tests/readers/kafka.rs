@@ -54,9 +54,11 @@ fn a_broker_that_is_up_and_leads_nothing_has_a_zero() {
 }
 
 #[test]
-fn the_balanced_number_is_over_all_brokers_that_hold_replicas() {
+fn only_the_restored_share_counts_a_broker_that_is_down() {
     let distribution = Distribution::from_counts(read("topics-describe-1-broker2-down"));
-    let balanced = distribution.totals().expect("a total").even_share();
+    let totals = distribution.totals().expect("a total");
+    assert!((totals.even_share() - 295.0 / 2.0).abs() < 1e-9);
+    let balanced = totals.restored_share();
     assert!((balanced - 295.0 / 3.0).abs() < 1e-9, "{balanced}");
 }
 

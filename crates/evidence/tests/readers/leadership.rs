@@ -70,14 +70,17 @@ fn complete(counts: &Leadership) -> Distribution {
 const COUNTED: &str = r#"sort_desc(count_values("broker", kafka_topic_partition_leader))"#;
 
 #[test]
-fn the_even_share_includes_all_ten_brokers() {
+fn the_even_share_is_the_mean_of_the_eight_brokers_that_report() {
     let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts");
     let found = led.at(AT, &known());
     let distribution = complete(&found);
     let totals = distribution.totals().expect("a total");
     assert_eq!((totals.led(), found.brokers.len()), (4_742, 10));
-    assert_eq!(totals.even_share().round(), 474.0);
-    assert_eq!(totals.ratio(864).map(|ratio| format!("{ratio:.2}")).as_deref(), Some("1.82"));
+    assert_eq!([totals.even_share().round(), totals.restored_share().round()], [593.0, 474.0]);
+    assert_eq!(totals.ratio(864).map(|ratio| format!("{ratio:.2}")).as_deref(), Some("1.46"));
+    let rows = distribution.table().rows;
+    let ratio = Cell::Number(Number::parse("1.46").expect("a number"));
+    assert_eq!([&rows[0][2], &rows[9][2]], [&ratio, &Cell::None]);
     let out: Vec<_> = found
         .brokers
         .iter()
@@ -513,18 +516,7 @@ fn queries_use_the_metric_names_of_the_source() {
         ask(LeadershipMetric::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""),
         None
     );
-    // Scrape health does not depend on the topic filter.
-    assert!(
-        ask(LeadershipMetric::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "")
-            .is_some()
-    );
     assert_eq!(ask(LeadershipMetric::Leaders, &["up"], "", ""), None);
-    assert_eq!(
-        measurement(ask(LeadershipMetric::Partitions, &exporter, "core.*", "")).as_deref(),
-        Some("max by (topic, partition) (kafka_topic_partition_leader{topic=~\"core.*\"})")
-    );
-    let queue = "kafka_network_requestchannel_requestqueuesize";
-    assert_eq!(ask(LeadershipMetric::RequestQueue, &["up", queue], "", "").as_deref(), Some(queue));
     assert_eq!(
         ask(
             LeadershipMetric::FollowerLocalTime,
@@ -545,7 +537,6 @@ fn queries_use_the_metric_names_of_the_source() {
         ask(LeadershipMetric::Leaders, &exporter, "", ""),
         ask(LeadershipMetric::Leaders, &exporter[1..], "", ""),
         ask(LeadershipMetric::Leaders, &named, "", ""),
-        ask(LeadershipMetric::Partitions, &named, "", ""),
     ] {
         let query = query.expect("a query");
         assert!(origin_of(&query).is_some() && promql::check(&query).is_ok(), "{query}");
@@ -559,8 +550,8 @@ const OWN: [&str; 12] = [
     "kafka_controller_controllerstats_leaderelectionrateandtimems_count",
     "kafka_controller_controllerstats_uncleanleaderelections_total",
     "kafka_network_processor_idle_percent",
-    "kafka_network_requestchannel_requestqueuesize",
     "kafka_network_requestmetrics_localtimems",
+    "kafka_network_requestmetrics_throttletimems",
     "kafka_server_replicamanager_leadercount",
     "kafka_server_replicamanager_reassigningpartitions",
     "kafka_topic_partition_leader",
@@ -571,8 +562,8 @@ const OWN: [&str; 12] = [
 const SHARED: [&str; 6] = [
     "kafka_controller_ControllerStats_Count",
     "kafka_controller_KafkaController_Value",
-    "kafka_network_RequestChannel_Value",
     "kafka_network_RequestMetrics_75thPercentile",
+    "kafka_network_RequestMetrics_99thPercentile",
     "kafka_network_SocketServer_Value",
     "kafka_server_ReplicaManager_Value",
 ];
@@ -581,32 +572,23 @@ const SHARED: [&str; 6] = [
 fn a_reading_of_one_cluster_narrows_every_selector() {
     let wanted = [
         LeadershipMetric::Leaders,
-        LeadershipMetric::Partitions,
         LeadershipMetric::FollowerLocalTime,
         LeadershipMetric::ProcessorIdle,
-        LeadershipMetric::RequestQueue,
-        LeadershipMetric::Scrapes,
-        LeadershipMetric::NoLeader,
-        LeadershipMetric::Followers,
-        LeadershipMetric::Moves,
+        LeadershipMetric::Throttling,
     ];
     let (own, shared) = (OWN.map(str::to_owned), SHARED.map(str::to_owned));
     let cases = wanted
         .iter()
         .map(|wanted| (*wanted, &own[..]))
         .chain(wanted.iter().map(|wanted| (*wanted, &shared[..])));
-    for (wanted, names) in cases.filter(|(wanted, names)| {
-        *wanted != LeadershipMetric::Partitions || names.len() == own.len()
-    }) {
+    for (wanted, names) in cases {
         let query = query_for(
             wanted,
             names,
             QueryFilter { series: "cluster=\"prod\"", ..QueryFilter::default() },
         )
         .expect("a query");
-        // Every metric has this prefix, except two in the scrapes query.
-        let selectors =
-            query.matches("kafka_").count() + 2 * query.matches("scrape_duration_seconds").count();
+        let selectors = query.matches("kafka_").count();
         assert_eq!(
             (promql::check(&query), query.matches("cluster=\"prod\"").count()),
             (Ok(()), selectors),
@@ -635,29 +617,11 @@ fn only_a_list_of_matchers_narrows_a_reading() {
 #[test]
 fn signals_that_share_a_metric_are_selected_and_recognised_by_label() {
     let names = SHARED.map(str::to_owned);
-    let cases = [
-        (
-            LeadershipMetric::ProcessorIdle,
-            "kafka_network_SocketServer_Value{name=\"NetworkProcessorAvgIdlePercent\"}",
-            Signal::ProcessorIdle,
-        ),
-        (
-            LeadershipMetric::RequestQueue,
-            "kafka_network_RequestChannel_Value{name=\"RequestQueueSize\"}",
-            Signal::RequestQueue,
-        ),
-    ];
-    for (wanted, query, signal) in cases {
-        assert_eq!(
-            (query_for(wanted, &names, QueryFilter::default()).as_deref(), Signal::of(query)),
-            (Some(query), signal)
-        );
-    }
-    let offline = "max(kafka_controller_KafkaController_Value{name=\"OfflinePartitionsCount\"})";
-    assert_eq!(
-        query_for(LeadershipMetric::NoLeader, &names, QueryFilter::default()).as_deref(),
-        Some(offline)
-    );
+    let idle = query_for(LeadershipMetric::ProcessorIdle, &names, QueryFilter::default());
+    let expected = "kafka_network_SocketServer_Value{name=\"NetworkProcessorAvgIdlePercent\"}";
+    assert_eq!((idle.as_deref(), Signal::of(expected)), (Some(expected), Signal::ProcessorIdle));
+    let queue = "kafka_network_RequestChannel_Value{name=\"RequestQueueSize\"}";
+    assert_eq!(Signal::of(queue), Signal::RequestQueue);
 }
 
 #[test]
@@ -770,17 +734,12 @@ fn case_36_an_exporter_timeout_leaves_leadership_unknown() {
     assert_eq!((found[0].median_secs, found[0].longest_secs), (Some(0.5), Some(10.0)));
     assert!(describe_scrapes(&found).contains("could not be asked"));
     // The scrapes query mentions the leader metric but does not count leaders.
-    let query = query_for(
-        LeadershipMetric::Scrapes,
-        &["kafka_topic_partition_leader".to_owned()],
-        QueryFilter::default(),
-    )
-    .expect("a query");
-    assert!(origin_of(&query).is_none() && promql::check(&query).is_ok(), "{query}");
+    let query = "(up or scrape_duration_seconds) and on (job) kafka_topic_partition_leader";
+    assert_eq!(origin_of(query), None);
 }
 
 #[test]
-fn racks_come_from_labels_or_user_input() {
+fn racks_come_from_labels() {
     let in_rack =
         |pod: &str, rack: &str, led: &str| series(&[("pod", pod), ("rack", rack)], &[(AT, led)]);
     let all = [
@@ -802,26 +761,20 @@ fn racks_come_from_labels_or_user_input() {
     };
     // Balanced is 200 each: the two of r1 lead 400 of 400, the one of r2 200 of 200.
     assert_eq!(rows(&led), [["r1", "2", "0", "400", "1.00"], ["r2", "1", "0", "200", "1.00"]]);
-    let (moved, strange) = led.grouped("one: kafka-0; two: kafka-1, kafka-2, kafka-9");
-    assert_eq!(rows(&moved), [["one", "1", "0", "300", "1.50"], ["two", "2", "0", "300", "0.75"]]);
-    assert_eq!(strange, ["kafka-9"]);
-    assert_eq!(
-        complete(&moved).totals().expect("a total").heaviest_group(),
-        Some(("one".to_owned(), 300, "150%".to_owned()))
-    );
 }
 
-/// Brokers A and I share a node, and I is offline. The even share of two brokers is 948 of 4,742.
+/// Brokers A and I share a node, and I is offline. The even share is 593 of 4,742, and stored
+/// findings compare with the 948 of two brokers among ten.
 #[test]
-fn the_summary_and_the_table_agree_on_node_load() {
-    let (found, _) = LeadershipSeries::read(COUNTED, &counted())
-        .expect("counts")
-        .at(AT, &known())
-        .grouped("n1: broker-a, broker-i");
+fn a_node_has_the_ratio_of_its_brokers_that_report() {
+    let mut found = LeadershipSeries::read(COUNTED, &counted()).expect("counts").at(AT, &known());
+    for position in [0, 8] {
+        found.brokers[position].group = Some("n1".to_owned());
+    }
     let table = complete(&found).totals().expect("a total").group_table().expect("nodes");
     assert_eq!(
         table.rows.last().expect("n1").last(),
-        Some(&Cell::Number(Number::parse("0.91").expect("a number")))
+        Some(&Cell::Number(Number::parse("1.46").expect("a number")))
     );
     assert_eq!(
         complete(&found).totals().expect("a total").heaviest_group(),

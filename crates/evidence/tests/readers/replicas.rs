@@ -1,13 +1,10 @@
 //! Metrics for offline partitions, under-replicated partitions and leadership moves.
 
 use evidence::logs::entries::of_series;
-use evidence::query::promql;
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 use evidence::values::number::Number;
-use kafka::{
-    LeadershipMetric, Missing, QueryFilter, is_moves_query, largest, origin_of, query_for,
-};
+use kafka::{Missing, is_moves_query, largest, origin_of};
 
 const AT: Micros = Micros(1_789_047_000_000_000);
 
@@ -21,51 +18,31 @@ fn series(labels: &[(&str, &str)], points: &[(i64, &str)]) -> Series {
     Series::new(labels, points.iter().map(point).collect(), 0)
 }
 
-fn ask(wanted: LeadershipMetric, names: &[&str]) -> Option<String> {
-    query_for(
-        wanted,
-        &names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>(),
-        QueryFilter::default(),
-    )
-}
-
 #[test]
-fn replica_queries_are_valid_and_recognised() {
-    let exporter = [
-        "kafka_topic_partitions",
-        "kafka_topic_partition_leader",
-        "kafka_topic_partition_under_replicated_partition",
-    ];
-    let brokers = [
-        "kafka_controller_kafkacontroller_offlinepartitionscount",
-        "kafka_server_replicamanager_underreplicatedpartitions",
-    ];
+fn replica_queries_are_recognised() {
     let cases = [
-        (LeadershipMetric::NoLeader, &exporter[..], Missing::Offline),
-        (LeadershipMetric::NoLeader, &brokers[..], Missing::Offline),
-        (LeadershipMetric::Followers, &exporter[..], Missing::UnderReplicated),
-        (LeadershipMetric::Followers, &brokers[..], Missing::UnderReplicated),
         (
-            LeadershipMetric::Followers,
-            &["kafka_server_ReplicaManager_Value"][..],
+            "sum(max by (topic) (kafka_topic_partitions)) \
+             - sum(clamp_max(max by (topic, partition) (kafka_topic_partition_leader) + 1, 1))",
+            Missing::Offline,
+        ),
+        ("max(kafka_controller_kafkacontroller_offlinepartitionscount)", Missing::Offline),
+        (
+            "count_values(\"broker\", max by (topic, partition) (kafka_topic_partition_leader) \
+             and on (topic, partition) kafka_topic_partition_under_replicated_partition == 1)",
             Missing::UnderReplicated,
         ),
+        ("kafka_server_replicamanager_underreplicatedpartitions", Missing::UnderReplicated),
         (
-            LeadershipMetric::Followers,
-            &["kafka_server_replicamanager_underminisrpartitioncount"][..],
-            Missing::UnderMinIsr,
+            "kafka_server_ReplicaManager_Value{name=\"UnderReplicatedPartitions\"}",
+            Missing::UnderReplicated,
         ),
+        ("kafka_server_replicamanager_underminisrpartitioncount", Missing::UnderMinIsr),
     ];
-    for (wanted, names, missing) in cases {
-        let query = ask(wanted, names).expect("a query");
-        assert_eq!(
-            (promql::check(&query).is_ok(), Missing::of(&query)),
-            (true, Some(missing)),
-            "{query}"
-        );
-        assert_eq!(origin_of(&query), None, "it names leaders and does not count them: {query}");
+    for (query, missing) in cases {
+        assert_eq!(Missing::of(query), Some(missing), "{query}");
+        assert_eq!(origin_of(query), None, "it names leaders and does not count them: {query}");
     }
-    assert_eq!(ask(LeadershipMetric::NoLeader, &["up"]), None);
     assert_eq!(Missing::of("kafka_server_replicamanager_leadercount"), None);
     assert_eq!(
         Missing::of("rate(kafka_server_replicamanager_underreplicatedpartitions[5m])"),
@@ -89,29 +66,8 @@ fn every_controller_counts_all_partitions_without_a_leader_and_a_standby_none() 
 
 #[test]
 fn moves_become_timeline_entries() {
-    let names = [
-        "kafka_controller_controllerstats_leaderelectionrateandtimems_count",
-        "kafka_controller_controllerstats_uncleanleaderelections_total",
-        "kafka_server_replicamanager_reassigningpartitions",
-        "kafka_topic_partition_leader",
-    ];
-    let query = ask(LeadershipMetric::Moves, &names).expect("a query");
-    assert!(
-        promql::check(&query).is_ok() && origin_of(&query).is_none() && is_moves_query(&query),
-        "{query}"
-    );
-    assert!(
-        query.contains("sum(changes(kafka_topic_partition_leader[6m])) > 0"),
-        "a step of 5 minutes and a scrape: {query}"
-    );
-    for words in [
-        "Leadership moved",
-        "Partitions were reassigned",
-        "Leaders were elected",
-        "Unclean leader election",
-    ] {
-        assert!(query.contains(&format!("\"change\", \"{words} in the 6 min before\"")), "{query}");
-    }
+    let query = r#"label_replace(sum(changes(kafka_topic_partition_leader[6m])) > 0, "change", "Moved", "", "")"#;
+    assert!(origin_of(query).is_none() && is_moves_query(query));
     let answer =
         [series(&[("change", "Leadership moved")], &[(0, "44"), (300, "3"), (1_500, "8")])];
     let found = of_series(&answer, 300, None).entries;

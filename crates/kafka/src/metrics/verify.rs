@@ -1,7 +1,6 @@
 //! Decides whether the leader counts in a Prometheus response add up to the whole cluster.
 
-use super::{LeadershipSeries, Origin, parse_count};
-use crate::brokers::compare_names;
+use super::{LeadershipSeries, Origin, Roster, to_count};
 use crate::context::CLUSTER;
 use crate::roles::Role;
 use crate::{
@@ -14,39 +13,48 @@ use std::collections::BTreeSet;
 impl LeadershipSeries {
     /// The counts at one of [`Self::times`], checked for completeness.
     pub fn distribution(&self, at: Micros, known: &KnownBrokers) -> Distribution {
-        let known = if self.known.is_empty() { known } else { &self.known };
-        let mut counts = self.at(at, known);
-        let check = Check { response: self, at, known };
-        counts.no_leader = counts.no_leader.or(check.cluster_count(Role::Offline));
-        match self.origin {
-            Origin::Exporter => check.verify_exporter(counts),
-            Origin::ReplicaManager => use_broker_ids(check.verify_brokers(counts), known),
-        }
+        check(&Roster::new(self, known), at)
+    }
+
+    /// The same for each of several times. All list the same brokers in the same order.
+    pub fn distributions(&self, times: &[Micros], known: &KnownBrokers) -> Vec<Distribution> {
+        let roster = Roster::new(self, known);
+        times.iter().map(|at| check(&roster, *at)).collect()
     }
 
     /// The time closest to `at` at which the total is known.
     pub fn nearest_complete(&self, at: Micros, known: &KnownBrokers) -> Option<Micros> {
-        let mut times = self.times();
+        let (roster, mut times) = (Roster::new(self, known), self.times());
         times.sort_by_key(|time| time.0.abs_diff(at.0));
-        times.into_iter().find(|time| self.distribution(*time, known).totals().is_some())
+        times.into_iter().find(|time| check(&roster, *time).totals().is_some())
+    }
+}
+
+fn check(roster: &Roster<'_>, at: Micros) -> Distribution {
+    let mut counts = roster.count_at(at);
+    let check = Check { response: roster.response, roster, at };
+    counts.no_leader = counts.no_leader.or(check.cluster_count(Role::Offline));
+    match roster.response.origin {
+        Origin::Exporter => check.verify_exporter(counts),
+        Origin::ReplicaManager => roster.use_ids(check.verify_brokers(counts)),
     }
 }
 
 /// One response at one time.
 struct Check<'a> {
     response: &'a LeadershipSeries,
+    roster: &'a Roster<'a>,
     at: Micros,
-    known: &'a KnownBrokers,
 }
 
 impl Check<'_> {
-    /// One scrape of the exporter describes every partition, so a broker that it omits leads none.
+    /// One scrape of the exporter describes every partition, so a broker that a whole response omits
+    /// leads none.
     fn verify_exporter(&self, mut counts: Leadership) -> Distribution {
-        let lists_members = self.known.ids().any(|id| self.known.was_there(id, self.at));
-        let omitted = counts
-            .brokers
-            .iter_mut()
-            .filter_map(|broker| broker.out.take().map(|_| broker.id.clone()));
+        let known = self.roster.known;
+        let lists_members = known.ids().any(|id| known.was_there(id, self.at));
+        let brokers = counts.brokers.iter_mut().filter(|_| !self.response.is_partial);
+        let omitted = brokers.filter_map(|broker| broker.out.take().map(|_| broker.id.clone()));
         let departed = omitted.filter(|_| lists_members).collect();
         let matches = self.controller_total().map(|total| total == sum(&counts.brokers));
         let samples =
@@ -65,7 +73,10 @@ impl Check<'_> {
 
     fn verify_brokers(&self, mut counts: Leadership) -> Distribution {
         let brokers = &mut counts.brokers;
-        self.select_samples(brokers);
+        for broker in brokers.iter_mut() {
+            // The broker's last value bridges a failed scrape.
+            broker.led = broker.led.or_else(|| self.count(Role::LastValue, &broker.id));
+        }
         let total = self.controller_total();
         let shortfall = self.find_defect().or_else(|| match total {
             Some(total) => self.reconcile(brokers, total),
@@ -79,7 +90,7 @@ impl Check<'_> {
             age_secs: broker.led.and(self.age_secs(&broker.id)),
             count: self
                 .count(Role::Samples, &broker.id)
-                .or(self.count(Role::Expected, &broker.id).map(|_| 0)),
+                .or_else(|| self.count(Role::Expected, &broker.id).map(|_| 0)),
         };
         let coverage = Coverage {
             reporting: Some(brokers.iter().filter(|broker| broker.out.is_none()).count()),
@@ -111,39 +122,22 @@ impl Check<'_> {
         }
     }
 
-    /// Bridges a failed scrape with the broker's last value, and drops samples from before the
-    /// window.
-    fn select_samples(&self, brokers: &mut [Broker]) {
-        for broker in brokers {
-            broker.led = broker.led.or(self.count(Role::LastValue, &broker.id));
-            if self
-                .sample_time(broker)
-                .zip(self.response.window_start)
-                .is_some_and(|(time, start)| time < start)
-            {
-                discard_sample(broker);
-            }
-        }
-    }
-
     /// Checks the sum against the controller. If the newest samples alone account for every
     /// partition, the older ones are obsolete.
     fn reconcile(&self, brokers: &mut [Broker], total: u64) -> Option<Shortfall> {
         if sum(brokers) == total {
             return None;
         }
-        let is_since = |broker: &Broker, cutoff| self.sample_time(broker) >= Some(cutoff);
-        let sum_since = |cutoff| {
-            brokers
-                .iter()
-                .filter(|broker| is_since(broker, cutoff))
-                .filter_map(|broker| broker.led)
-                .sum::<u64>()
+        let times: Vec<Option<Micros>> =
+            brokers.iter().map(|broker| self.sample_time(broker)).collect();
+        let sum_since = |cutoff: Micros| {
+            let recent = brokers.iter().zip(&times).filter(|(_, time)| **time >= Some(cutoff));
+            recent.filter_map(|(broker, _)| broker.led).sum::<u64>()
         };
-        if let Some(cutoff) =
-            self.sample_times(brokers).into_iter().find(|cutoff| sum_since(*cutoff) == total)
-        {
-            brokers.iter_mut().filter(|broker| !is_since(broker, cutoff)).for_each(discard_sample);
+        let cutoffs = times.iter().flatten().copied();
+        if let Some(cutoff) = cutoffs.filter(|cutoff| sum_since(*cutoff) == total).min() {
+            let obsolete = brokers.iter_mut().zip(&times).filter(|(_, time)| **time < Some(cutoff));
+            obsolete.for_each(|(broker, _)| discard_sample(broker));
             return None;
         }
         Some(if brokers.iter().any(|broker| broker.led.is_none()) {
@@ -165,7 +159,7 @@ impl Check<'_> {
 
     fn check_without_controller(&self, brokers: &[Broker]) -> Option<Shortfall> {
         let has_members = self.response.lists_all_brokers
-            || brokers.iter().any(|broker| self.known.id(&broker.id).is_some());
+            || brokers.iter().any(|broker| self.roster.known.id(&broker.id).is_some());
         if brokers.iter().any(|broker| broker.led.is_none()) {
             Some(Shortfall::MissingBrokers)
         } else if !has_members {
@@ -182,22 +176,13 @@ impl Check<'_> {
         let role =
             if oldest.plus_secs(60) > self.at { Role::NetChange1m } else { Role::NetChange5m };
         times.len() > 1
-            && self
-                .response
-                .context
-                .get(role, CLUSTER, self.at)
-                .is_some_and(|change| !change.is_zero())
+            && self.response.context.get(role, CLUSTER, self.at).is_some_and(|change| change != 0.0)
     }
 
     /// For responses without sample times: whether both neighbouring points agree on another sum.
     fn is_outlier(&self, total: u64) -> bool {
         let sum_at = |at: &Micros| {
-            self.response
-                .at(*at, self.known)
-                .brokers
-                .iter()
-                .map(|broker| broker.led)
-                .sum::<Option<u64>>()
+            self.roster.count_at(*at).brokers.iter().map(|broker| broker.led).sum::<Option<u64>>()
         };
         let before = self.response.times.range(..self.at).next_back().and_then(sum_at);
         let after = self.response.times.range(self.at..).nth(1).and_then(sum_at);
@@ -236,7 +221,7 @@ impl Check<'_> {
     }
 
     fn count(&self, role: Role, broker: &str) -> Option<u64> {
-        parse_count(self.response.context.get(role, broker, self.at)?)
+        to_count(self.response.context.get(role, broker, self.at)?)
     }
 
     fn sample_time(&self, broker: &Broker) -> Option<Micros> {
@@ -267,22 +252,5 @@ fn discard_sample(broker: &mut Broker) {
     (broker.led, broker.out) = (None, Some(Unavailability::DidNotReport));
 }
 
-/// Replaces pod and instance names with broker ids where they are known, so that a broker has one
-/// name on every chart.
-fn use_broker_ids(mut distribution: Distribution, known: &KnownBrokers) -> Distribution {
-    let samples = &mut distribution.coverage.samples;
-    for broker in &mut distribution.counts.brokers {
-        let id = known.id(&broker.id).or_else(|| known.ids().find(|id| broker.has_name(id, known)));
-        if let Some(id) = id.filter(|id| !samples.contains_key(*id)) {
-            let own = samples.remove(&broker.id).unwrap_or_default();
-            samples.insert(id.to_owned(), own);
-            let mut damaged = distribution.faults.offline_directories.iter_mut();
-            if let Some(name) = damaged.find(|name| **name == broker.id) {
-                id.clone_into(name);
-            }
-            id.clone_into(&mut broker.id);
-        }
-    }
-    distribution.counts.brokers.sort_by(|one, other| compare_names(&one.id, &other.id));
-    Distribution { counts: distribution.counts.named(known), ..distribution }
-}
+#[cfg(test)]
+mod tests;

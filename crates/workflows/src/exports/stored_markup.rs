@@ -124,7 +124,7 @@ mod tests {
         }
     }
 
-    /// In the first of two hours, one broker is overloaded and blocked, and another is absent.
+    /// In the first of two hours, one broker is over its share and blocked, and another is absent.
     fn build_chart() -> LeadershipChart {
         let [start, middle, end] = [0, 3_600, 7_200].map(Micros::from_secs);
         let mut chart = LeadershipChart::default();
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_figure_has_the_overloaded_lane_and_bar_and_can_be_published() {
+    async fn a_figure_has_the_coloured_lane_and_bar_and_can_be_published() {
         let renderer = ChartRenderer::new(&Caches::default());
         let figure =
             renderer.draw_leadership(&build_chart(), LeadershipLayout::Figure).await.unwrap();

@@ -47,7 +47,7 @@ impl LeadershipFigure {
         if let Some(window) = chart.window {
             crop(&mut chart, options.crop_window(window)?);
         }
-        let headline = chart.find_shown_headline();
+        let headline = chart.find_shown_headline().or_else(|| name_population(&chart));
         let mut figure = Self {
             chart,
             headline,
@@ -148,6 +148,12 @@ impl LeadershipChart {
     }
 }
 
+/// What remains of a headline that cannot be shown. `None` for the whole cluster.
+fn name_population(chart: &LeadershipChart) -> Option<LeadershipHeadline> {
+    let lead = format!("Partitions of {} led by each broker.", chart.population.as_ref()?);
+    Some(LeadershipHeadline { lead, ..LeadershipHeadline::default() })
+}
+
 /// Forgets what happened outside `window`, so that the headline tells only of what is shown.
 fn crop(chart: &mut LeadershipChart, window: Window) {
     chart.window = Some(window);
@@ -156,10 +162,12 @@ fn crop(chart: &mut LeadershipChart, window: Window) {
             (*start, *end) = (window.start.max(*start), window.end.min(*end));
             start < end
         });
-        broker.blocked.retain_mut(|Window { start, end }| {
-            (*start, *end) = (window.start.max(*start), window.end.min(*end));
-            start < end
-        });
+        for periods in [&mut broker.blocked, &mut broker.throttled] {
+            periods.retain_mut(|Window { start, end }| {
+                (*start, *end) = (window.start.max(*start), window.end.min(*end));
+                start < end
+            });
+        }
     }
 }
 
@@ -227,7 +235,9 @@ fn describe_counts(chart: &LeadershipChart) -> String {
     let listed = if shown.len() > MAX_DESCRIBED + 1 { MAX_DESCRIBED } else { shown.len() };
     let rest = shown.split_off(listed);
     shown.sort_by_key(|broker| Reverse(broker.led));
-    let mut parts: Vec<String> = shown.into_iter().map(describe_broker).collect();
+    let absence = chart.explain_absence().to_lowercase();
+    let mut parts: Vec<String> =
+        shown.into_iter().map(|broker| describe_broker(broker, &absence)).collect();
     let counts = || rest.iter().filter_map(|broker| broker.led);
     if let Some((least, most)) = counts().min().zip(counts().max()) {
         let others = format_count(counts().count(), "other broker");
@@ -240,14 +250,19 @@ fn describe_counts(chart: &LeadershipChart) -> String {
     }
     let silent = rest.len() - counts().count();
     if silent > 0 {
-        parts.push(format!("{}: not reporting", format_count(silent, "other broker")));
+        parts.push(format!("{}: {absence}", format_count(silent, "other broker")));
     }
     parts.extend(chart.even_share().map(|share| format!("Even share {}", format_value(share, ""))));
-    format!("Partitions led at {}. {}.", chart.at.short(), parts.join("; "))
+    format!(
+        "Partitions{} led at {}. {}.",
+        chart.qualify_partitions(),
+        chart.at.short(),
+        parts.join("; ")
+    )
 }
 
-fn describe_broker(broker: &LeadershipBroker) -> String {
-    let count = broker.led.map_or_else(|| "not reporting".to_owned(), format_grouped);
+fn describe_broker(broker: &LeadershipBroker, absence: &str) -> String {
+    let count = broker.led.map_or_else(|| absence.to_owned(), format_grouped);
     let blocked = if broker.is_blocked { ", blocked" } else { "" };
     let state = broker.state.map(|state| format!(" ({})", state.label)).unwrap_or_default();
     format!("{}: {count}{blocked}{state}", broker.name)

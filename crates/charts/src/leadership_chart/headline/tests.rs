@@ -105,7 +105,8 @@ fn a_skew_that_has_ended_is_still_told() {
 fn a_skew_that_lasts_has_its_start() {
     assert_eq!(
         build_chart(&["10 16", "10 4"], 1).headline().lead,
-        "a leads 16 partitions, 1.60 times an even share, and has been overloaded since 00:10."
+        "a leads 16 partitions, 1.60 times an even share, and has led more than its share \
+         since 00:10."
     );
 }
 
@@ -126,4 +127,28 @@ fn a_broker_whose_last_count_stands_in_is_neither_even_nor_missing() {
     chart.circumstances.is_total_known = true;
     chart.brokers[1].has_missed_scrape = true;
     assert_eq!(chart.describe_moment(), ["b is not reporting."]);
+}
+
+#[test]
+fn a_count_names_its_partitions() {
+    let mut chart = build_chart(&["3 9", "3 2", "3 1", "3 0"], 1);
+    chart.population = Some("the group eta".to_owned());
+    chart.circumstances.is_total_known = true;
+    assert_eq!(
+        chart.describe_moment(),
+        [
+            "a leads 9 of the 12 partitions of the group eta, 3.00 times an even share.",
+            "d leads no partitions of the group eta."
+        ]
+    );
+}
+
+#[test]
+fn a_broker_that_a_partial_response_left_out_is_not_called_missing() {
+    let mut chart = build_chart(&["2 -", "2 2", "2 2"], 1);
+    (chart.circumstances.is_partial, chart.circumstances.is_unreliable) = (true, true);
+    assert_eq!(
+        read_headline(&chart),
+        "The response is partial, and has no count of a. | Not enough data to compare the brokers."
+    );
 }

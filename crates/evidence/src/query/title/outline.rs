@@ -197,6 +197,12 @@ impl<'a> Outline<'a> {
         }
     }
 
+    /// The operator and the value of each distinct matcher on a label. The value keeps its escapes.
+    pub fn list_matchers(&self, label: &str) -> Vec<[&'a str; 2]> {
+        let own = self.matchers.iter().filter(|matcher| matcher.label == label);
+        own.map(|matcher| [matcher.operator, unquote(matcher.value)]).collect()
+    }
+
     pub fn find_use(&self) -> Option<MetricUse> {
         let (metric, statistic) = self.find_statistic()?;
         let is_added = matches!(statistic, Statistic::Value | Statistic::Rate);
