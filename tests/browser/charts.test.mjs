@@ -419,7 +419,7 @@ test("the charts of the demo and the recordings", async (t) => {
   for (const line of (await readFile(`${RECORDING}/events.txt`, "utf8")).trim().split("\n")) {
     await own.ada.send("save-entry", { slug, at: line.slice(0, 24), text: line.slice(25), precision: "second", entry_type: "change" });
   }
-  const { ask } = await take({ what: "overview", from: time("23:37:40"), to: time("23:48:35") });
+  const { ask } = await take({ from: time("23:37:40"), to: time("23:48:35") });
   const healthy = { healthy_from: time("23:37:38"), healthy_to: time("23:40:38") };
   const { of } = await own.ada.send("take-queue-map", { slug, stream: "prometheus", from: time("23:42:00"), to: time("23:46:00"), ...healthy });
   await own.ada.answered(slug, of);

@@ -186,7 +186,8 @@ const writes = [
   ["dismiss-lead", { key: "up" }, CONTRIBUTORS],
   // The owner gets as far as hearing that the source has no logs.
   ["explore", { stream: "prometheus" }, OWNER.with(5, 422)],
-  ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
+  ["take-leadership", { stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
+  ["fetch-partitions", { stream: "prometheus", "params[topics]": "orders" }, [401, 404, 403, 403, 403, 422, 403]],
   ["store-kafka-reading", { stream: "prometheus", analysis: "leadership", at: "1789045200000000" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-queue-map", { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" }, [401, 404, 403, 403, 403, 422, 403]],
   ["check-numbers", { "claims[0][text]": "It was 12 (E-2)." }, MEMBERS],
@@ -365,7 +366,7 @@ const writes = [
 const queries = [
   ...["ratings", "brief", "leadership"].map((name) => [name, "", MEMBERS]),
   ["kafka-reading", "analysis=leadership", MEMBERS],
-  ...["chart-cards", "room", "kafka-stream"].map((name) => [name, "", MEMBERS]),
+  ...["chart-cards", "room", "kafka-stream", "partition-choices"].map((name) => [name, "", MEMBERS]),
   ["source-restriction", "stream=prometheus", MEMBERS],
   ["item", "id=E-2", MEMBERS],
   ["workspace", "stream=people", MEMBERS],
@@ -471,7 +472,9 @@ const reads = [
   // The room has no scrapes to draw. Only a member gets as far as hearing that the evidence is no ID.
   ["/leadership/chart.json?part=scrapes&of=none-such", [401, 404, 422, 422, 422, 422, 422]],
   ["/leadership/chart.svg?part=ranking&of=E-1", MEMBERS],
-  ["/leadership/table.csv?of=E-1", MEMBERS_PAGE],
+  ["/leadership/table.csv?of=E-1&part=partitions", MEMBERS_PAGE],
+  // This incident is not followed, so it has no live table.
+  ["/leadership/partitions.csv", MEMBERS_PAGE.map((status) => (status === 200 ? 404 : status))],
   ["/people", MEMBERS_PAGE],
   ["/traps", MEMBERS_PAGE],
   ["/playbooks", MEMBERS_PAGE],

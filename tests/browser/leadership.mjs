@@ -28,7 +28,7 @@ export async function openIncident({ ada }, source = "prometheus") {
     return { ...view, leaders: numbers(1), ratios: numbers(2), hasTotal: numbers(2).some((ratio) => ratio !== null), stateOf };
   }
   async function take(fields) {
-    await ada.send("take-leadership", { slug, stream: source, what: "leaders", ...fields });
+    await ada.send("take-leadership", { slug, stream: source, ...fields });
     await until("all answers", async () => {
       const { state } = await (await ada.get(`/i/${slug}/state`)).json();
       return Object.values(state.evidence).every(({ what }) => !what.run || what.run.progress.answered);
@@ -51,3 +51,22 @@ export async function openQuery(page, from, to) {
   await page.keyboard.press("Escape");
   return dialog(page);
 }
+
+/** The card with the table of partitions. */
+export const findTable = (page) => page.getByRole("region", { name: "Partitions by leader" });
+
+/** The rows of that table, each as an object with its column's headings as keys. `selector` picks some of them. */
+export const readRows = (page, selector = "tbody tr") =>
+  findTable(page).locator(selector).evaluateAll((rows) => rows.map((row) => {
+    const headings = [...row.closest("table").querySelectorAll("thead th")].map((heading) => heading.textContent);
+    return Object.fromEntries([...row.children].map((cell, index) => [headings[index], cell.textContent.trim()]));
+  }));
+
+/** How many partitions each leader in that table has. `null` is unknown. */
+export async function readCounts(page) {
+  const rows = await readRows(page, "tr.sums");
+  return Object.fromEntries(rows.map(({ Leader, Partition }) => [Leader, Partition === "unknown" ? null : Number(Partition.replace(/\D/g, ""))]));
+}
+
+/** Chooses from the list "Partitions of", as with a pointer. */
+export const choosePartitions = (page, label) => page.getByLabel("Partitions of", { exact: true }).selectOption({ label });

@@ -2,20 +2,15 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
-import { openQuery } from "./leadership.mjs";
+import { choosePartitions, findTable, openQuery, readCounts, readRows } from "./leadership.mjs";
 
 const path = "/i/lock-convoy/leadership";
 
 const findChart = (page) => page.getByRole("region", { name: "Partitions led" });
-
-/** The rows of the table at the selected time, as lists of texts. */
-const rows = (page) =>
-  page.locator("main details", { hasText: "Coverage and table" }).locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
 
 /** What the chart's table of values has for a broker. */
 const readCount = (page, broker) => findChart(page).locator(`[data-broker="${broker}"]`).textContent();
@@ -23,36 +18,33 @@ const readCount = (page, broker) => findChart(page).locator(`[data-broker="${bro
 test("the demo opens at all partitions, and the job's are a view of their own", async (t) => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
   t.after(() => context.close());
-  const views = page.getByRole("navigation", { name: "Partitions counted" });
-  assert.deepEqual(await views.getByRole("link").allTextContents(), ["All partitions", "Leaders of the replication job's partitions"]);
-  assert.equal(await views.locator("[aria-current]").textContent(), "All partitions");
+  const list = page.getByLabel("Partitions of", { exact: true });
+  assert.equal(await list.locator(":checked").textContent(), "the whole cluster");
   assert.match(await findChart(page).getByRole("heading").textContent(), /broker-a .*1,649.* 1\.35 times .*blocked/);
   const whole = await page.locator("main").textContent();
   assert.doesNotMatch(whole, /\b864\b|disagree/);
-  // By the account A blocks from 13:18 to 15:49, and the next one until the consumers are stopped at 17:41; a sample every five minutes.
-  assert.match(whole, /broker-a was blocked 10 Sep 13:20 to 15:45 \(free at 15:50\), then broker-d 15:50 to 17:40 \(free at 17:45\)\./);
   // By the account the first let go at 15:49, with the reassignment, and the second when the consumers were stopped at 17:41.
   assert.match(whole, /Related items.*Timeline entry.*As a stall ended.*A-2.*As a stall ended/);
 
-  await views.getByRole("link", { name: "replication job" }).click();
-  await views.locator("[aria-current]", { hasText: "replication job" }).waitFor();
+  await choosePartitions(page, await list.getByText(/replicat/).first().textContent());
+  await findChart(page).getByRole("heading", { name: "864" }).waitFor();
   assert.equal(await readCount(page, "broker-a"), "864");
-  assert.doesNotMatch(await page.locator("main").textContent(), /1,?649|disagree/);
+  assert.equal((await readCounts(page))["broker-a"], 864);
+  assert.doesNotMatch(await page.locator("main").textContent(), /disagree/);
   assert.deepEqual(complaints, []);
 });
 
 test("the job's partitions show the ranking of the account, its states and who did not report", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${path}?of=E-55`);
-  const table = await rows(page);
+  const counts = await readCounts(page);
   const text = await page.locator("main").textContent();
   const bars = await page.getByRole("list", { name: "FetchFollower local time" }).getByRole("listitem").allTextContents();
   await context.close();
   assert.deepEqual([bars[0], bars[7]], ["broker-a Blocked 84 ms", "broker-h No stall seen 1.1 ms"]);
-  assert.deepEqual(table.map(([, led]) => led), ["864", "771", "756", "739", "674", "603", "258", "77", "0", "0"]);
-  assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("no baseline"), "clean", "clean", "unknown", "unknown"]);
+  assert.deepEqual(Object.values(counts).slice(0, 8), [864, 771, 756, 739, 674, 603, 258, 77]);
   // 864 of 4,742 over the eight brokers that report.
-  assert.match(text, /broker-a leads 864 of 4,742 partitions, 1\.46 times/);
-  assert.match(text, /is the order of partitions led, 8 of 8 brokers \(Spearman 1\.00; of 40320 possible orders this is one\)/);
+  assert.match(text, /broker-a leads 864 of (the )?4,742 partitions[^.]*, 1\.46 times/);
+  assert.match(text, /Same rank order as partitions led/);
   assert.match(text, /broker-i and broker-j are missing/);
   // The proof is on record.
   assert.match(text, /F-17.*From thread dumps.*E-61.*E-62.*E-63/);
@@ -63,32 +55,26 @@ test("without scripts the page is whole: charts, table, choices with an address"
   const context = await browser.newContext({ javaScriptEnabled: false });
   await demo.enter(context, "demo-metrics");
   const page = await context.newPage();
-  await page.goto(`${demo.address}${path}`);
+  await page.goto(`${demo.address}${path}?minute=2026-09-10T15:50:00Z`);
   const drawn = await findChart(page).locator("svg[role=img]:visible").count();
-  await page.getByText("filter or compare").click();
-  await page.getByText("More options").click();
-  await page.getByLabel("Leader counts").selectOption("E-109");
-  await page.getByLabel("Time (UTC)").fill("2026-09-10 15:50");
-  await page.getByRole("button", { name: "Apply" }).click();
-  await page.waitForURL(/of=E-109/);
-  const led = (await rows(page)).map(([broker, led]) => [broker, led]);
-  const bars = await findChart(page).locator("[data-broker]").count();
+  const led = Object.values(await readCounts(page));
+  await findChart(page).getByRole("link", { name: /replicat/ }).first().click();
+  await findChart(page).getByRole("heading", { name: /4,742/ }).waitFor();
   await context.close();
   assert.equal(drawn, 1);
-  assert.equal(bars, 10);
   // About 980 each after the rebalancing.
-  assert.ok(led.length === 10 && led.every(([, count]) => Math.abs(Number(count) - 980) <= 10), JSON.stringify(led));
+  assert.ok(led.length === 10 && led.every((count) => Math.abs(count - 980) <= 10), JSON.stringify(led));
 });
 
-test("two minutes are compared broker by broker", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", `${path}?of=E-109&minute=2026-09-10T13:30:00Z&then=2026-09-10T15:50:00Z`);
-  const place = await page.locator("main section", { hasText: "Leadership changes" }).locator("tbody tr").evaluateAll((rows) =>
-    rows.map((row) => [...row.children].map((cell) => cell.textContent)));
-  await context.close();
-  // A leads 1,649 of all while it is blocked; a broker that did not report has no change.
-  assert.deepEqual(place[0].slice(0, 2), ["broker-a", "1649"]);
-  assert.equal(Number(place[0][3]), Number(place[0][2]) - 1649);
-  assert.deepEqual(place.at(-1).slice(1), ["no value", place.at(-1)[2], "no value"]);
+test("two minutes are compared broker by broker", async (t) => {
+  const { context, page } = await demo.open(browser, "demo-coordinator", `${path}?of=E-109&minute=2026-09-10T15:50:00Z`);
+  t.after(() => context.close());
+  await findTable(page).getByLabel("Compare with").fill("2026-09-10 13:30");
+  await findTable(page).getByRole("button", { name: "Compare" }).click();
+  await findTable(page).getByText("At 10 Sep 2026 15:50:00 UTC, compared with 13:30:00.").waitFor();
+  const { Moved } = (await readRows(page)).find(({ Leader }) => Leader === "broker-a");
+  // A leads 1,649 of all while it is blocked.
+  assert.equal(Moved, `${1649 - (await readCounts(page))["broker-a"]} fewer than at 13:30:00`);
 });
 
 test("a minute that the evidence does not have is said beside the form, with the evidence that has it", async () => {
@@ -123,16 +109,13 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
     const read = async (name) => String(await sample(`kafka/cli/topics-describe-${name}.txt`));
     // Broker 2 is down, and was the last in sync of a partition that is offline now.
     const [before, after] = [await read("0-baseline"), `${await read("1-broker2-down")}Topic: lost\tPartitionCount: 1\n\tTopic: lost\tPartition: 0\tLeader: none\tReplicas: 2\tIsr: 2\n`];
-    for (const text of [before, after]) await room.ada.send("add-paste-dated", { slug, stream: "people", title: "kafka-topics --describe", text });
+    for (const [text, taken_at] of [[before, "now-10m"], [after, "now-5m"]]) await room.ada.send("add-paste-dated", { slug, stream: "people", title: "kafka-topics --describe", text, taken_at });
     /** Counted line by line, apart from the product's reader. */
     const lines = (text) => text.split("\n").map((line) => line.match(/Topic: (\S+)\s+Partition: (\d+)\s+Leader: (\S+)\s+Replicas: (\S+)\s+Isr: (\S+)/)).filter(Boolean);
     const count = (text, keep) => {
       const chosen = lines(text).filter(([, topic]) => keep(topic));
-      const led = (broker) => String(chosen.filter(([, , , leader]) => leader === broker).length);
-      const inSync = new Set(chosen.flatMap(([, , , leader, , isr]) => (leader === "none" ? [] : isr.split(","))));
-      const brokers = [...new Set(chosen.flatMap(([, , , , replicas]) => replicas.split(",")))].toSorted();
-      const counted = brokers.map((broker) => (inSync.has(broker) ? [`broker ${broker}`, led(broker)] : [`broker ${broker} (not in any ISR)`, "0"]));
-      return led("none") === "0" ? counted : [...counted, ["no leader", led("none")]];
+      const byLeader = Map.groupBy(chosen, ([, , , leader]) => (leader === "none" ? "No leader" : `broker ${leader}`));
+      return Object.fromEntries([...byLeader].map(([leader, led]) => [leader, led.length]));
     };
     const leaders = new Map(lines(before).map(([, topic, partition, leader]) => [`${topic} ${partition}`, leader]));
     const moved = lines(after).filter(([, topic, partition, leader]) => leaders.has(`${topic} ${partition}`) && leaders.get(`${topic} ${partition}`) !== leader).length;
@@ -141,17 +124,20 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
     await context.addCookies([{ name, value, url: room.address }]);
     const shown = async (query) => {
       await page.goto(`${room.address}/i/${slug}/leadership?${query}`);
-      return (await rows(page)).map(([broker, led]) => [broker, led]);
+      return Object.fromEntries(Object.entries(await readCounts(page)).filter(([, led]) => led > 0));
     };
     assert.deepEqual(await shown("of=E-1"), count(before, () => true));
     assert.deepEqual(await shown("of=E-2"), count(after, () => true));
     const topic = lines(before)[0][1];
     assert.deepEqual(await shown(`of=E-1&topics=${encodeURIComponent(topic)}`), count(before, (other) => other === topic));
-    await page.goto(`${room.address}/i/${slug}/leadership?of=E-1&with=E-2`);
-    const text = await page.locator("main").innerText();
+    await shown("of=E-2");
+    await findTable(page).getByRole("combobox", { name: "Compare with" }).selectOption("E-1");
+    await findTable(page).getByRole("button", { name: "Compare" }).click();
+    await page.waitForURL(/with=E-1/);
+    const arrivals = (await readRows(page, "tr.sums")).map(({ Moved }) => Number(/(\d+) came/.exec(Moved)?.[1] ?? 0));
     await context.close();
-    assert.ok(text.includes(`${moved} partitions changed their leader.`), text);
-    } finally {
+    assert.equal(arrivals.reduce((sum, count) => sum + count), moved);
+  } finally {
     await room.stop();
   }
 });
@@ -163,27 +149,18 @@ test("charts, and what is typed and chosen, stay when more evidence comes, which
     const paste = async (name) => room.ada.send("add-paste-dated", { slug, stream: "people", title: name, text: String(await sample(`kafka/cli/topics-describe-${name}.txt`)) });
     await paste("0-baseline");
     const { context, page, complaints } = await room.open(browser, room.ada, `/i/${slug}/leadership?of=E-1`);
-    await page.getByText("filter or compare").click();
-    await page.getByRole("textbox", { name: "Topics" }).fill("orders");
-    await page.getByLabel("Compare with").selectOption("E-1");
+    await choosePartitions(page, "other topics…");
+    await page.getByRole("combobox", { name: "Topics" }).fill("orders");
     await page.locator(".leadership-chart").evaluate((chart) => (chart.dataset.before = "yes"));
     await paste("1-broker2-down");
-    await page.getByLabel("Leader counts").locator("option", { hasText: "1-broker2-down" }).waitFor({ state: "attached" });
+    await page.getByRole("combobox", { name: "Import" }).locator("option", { hasText: "1-broker2-down" }).waitFor({ state: "attached" });
     const kept = {
-      topics: await page.getByRole("textbox", { name: "Topics" }).inputValue(),
-      compared: await page.getByLabel("Compare with").inputValue(),
+      topics: await page.getByRole("combobox", { name: "Topics" }).inputValue(),
+      counted: await page.getByRole("combobox", { name: "Import" }).inputValue(),
       chart: await page.locator(".leadership-chart").getAttribute("data-before"),
     };
-    // Where nothing is named, the page goes on to the newest reading: the form does not.
-    await page.goto(`${room.address}/i/${slug}/leadership`);
-    await hydrated(page);
-    await page.getByText("filter or compare").click();
-    await page.getByLabel("Leader counts").selectOption("E-1");
-    await paste("7-d5");
-    await page.getByLabel("Leader counts").locator("option", { hasText: "7-d5" }).waitFor({ state: "attached" });
-    const counted = await page.getByLabel("Leader counts").inputValue();
     await context.close();
-    assert.deepEqual({ ...kept, counted, complaints }, { topics: "orders", compared: "E-1", chart: "yes", counted: "E-1", complaints: [] });
+    assert.deepEqual({ ...kept, complaints }, { topics: "orders", counted: "E-1", chart: "yes", complaints: [] });
   } finally {
     await room.stop();
   }
@@ -247,14 +224,11 @@ test("a gap in which the exporter was not reached is said to be one, with what i
     return answer([["1", 60], ["2", 40]].map(([broker, led]) => series({ broker }, (at) => (isDown(at) ? undefined : led))));
   });
   try {
+    const window = { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" };
+    await room.ada.run(room.slug, { ...window, language: "promql", text: '{__name__=~"up|scrape_duration_seconds"}', step: "5" });
     const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/leadership`);
-    for (const metric of ["Partitions led", "Scrape health"]) {
-      await hydrated(page);
-      const form = await openQuery(page, "2026-09-10 13:00", "2026-09-10 13:10");
-      await form.getByLabel("Metric").selectOption(metric);
-      await form.getByRole("button", { name: "Run query" }).click();
-      await page.waitForURL(/of=E-1/);
-    }
+    await (await openQuery(page, window.from, window.to)).getByRole("button", { name: "Run query" }).click();
+    await page.waitForURL(/of=E-/);
     const sheet = page.getByRole("region", { name: "Scrape health" });
     await sheet.locator(".chart-host svg").waitFor();
     const [text, whole] = [await sheet.innerText(), await page.locator("main").innerText()];
@@ -329,7 +303,7 @@ test("the coordinator works with the demo's leadership", async (t) => {
   });
 
   await t.test("a user without a source asks for the data", async () => {
-    await page.getByRole("link", { name: "Ask for data" }).click();
+    await page.locator(".page-header").getByRole("link", { name: "Ask for data" }).click();
     await submitDialog(dialog(page), "Ask");
     assert.match(JSON.stringify((await readState()).questions), /How many partitions does each broker lead\?/);
   });

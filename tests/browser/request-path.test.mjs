@@ -164,8 +164,8 @@ test("a new incident leads through leadership and the queue map to a finding in 
 
   // The reading mixes many metrics, so it must not be mistaken for the latency that brokers are ranked by.
   const reading = new URL(page.url()).searchParams.get("of");
-  const leadership = await (await server.ada.get("/i/slow-telemetry-writes/leadership")).text();
-  assert.ok(!leadership.includes(`<option value="${reading}"`));
+  const { view } = await (await server.ada.get(`/rpc/leadership?slug=${slug}`)).json();
+  assert.notEqual(view.ask.signal, reading);
 
   const exported = await (await server.ada.get(`/i/${slug}/post-mortem.html`)).text();
   for (const text of [headline, "Produce request queue time p75", "of about 19 in the incident window", `Time of Produce requests on ${broker(24)}, by stage`, "During p75"]) assert.ok(exported.includes(text), text);

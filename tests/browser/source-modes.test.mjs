@@ -107,7 +107,7 @@ test("a paused source gets no request, and only its own incident can lift the pa
   assert.equal((await ben.call("/source/mode", { stream, mode: "normal" })).mode, "paused");
   assert.equal((await run("sum(up)")).detail, "prometheus is paused");
   assert.equal((await server.ben.get(`/i/${other}/s/${stream}/help/metric-names`)).status, 204);
-  await assert.rejects(server.ben.send("take-leadership", { slug: other, stream, what: "leaders" }), /paused/);
+  await assert.rejects(server.ben.send("take-leadership", { slug: other, stream }), /paused/);
   await root.send("check-sources", {});
   assert.deepEqual(requests, []);
 });

@@ -241,7 +241,8 @@ test("leaving a group ends source access for the user and their tokens, agents a
     "query-consumer-groups": {},
     "run-baseline": { evidence: id, period: "day" },
     "diagnose-empty": { evidence: id },
-    "take-leadership": { what: "leaders" },
+    "take-leadership": {},
+    "fetch-partitions": { "params[topics]": "orders" },
     "take-queue-map": { from: query.from, to: query.to },
   }).map(([endpoint, fields]) => () => sam.send(endpoint, { slug, stream: "metrics", ...fields }));
   for (const request of [...delegated, ...forms, () => sam.get(`/i/${slug}/s/metrics/help/metric-names`)]) {
@@ -251,6 +252,7 @@ test("leaving a group ends source access for the user and their tokens, agents a
   assert.match((await personal.call("/agents")).streams[0].refusal, /not permitted to query its source/);
   await assert.rejects(personal.call("/agents", { name: "Robot", stream: "metrics" }), /restricted to these groups: sre/);
   assert.equal(await read(sam, `kafka-stream?slug=${slug}`), null);
+  assert.deepEqual(await read(sam, `partition-choices?slug=${slug}`), { topics: [], groups: [] });
   assert.deepEqual(sourceRequests, []);
 
   users.sam = user("Sam");

@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { launchBrowser, openPage, startServer } from "../browser/support.mjs";
+import { readCounts } from "../browser/leadership.mjs";
 import { signIn } from "../browser/desk.mjs";
 
 const password = "a password of the lab";
@@ -160,30 +161,26 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
     title: "Who leads most?", severity: "1", onset: "2026-09-02 17:46", description: "", labels: "", "sources[0]": "prometheus-main", streams: "", solo: "on",
   });
   /** Takes a reading and waits for its answer. */
-  const take = async (what, fields) => {
-    const started = await ada.send("take-leadership", { slug, stream: "prometheus-main", what, from: "", to: "2026-09-10 13:30:00Z", ...fields });
+  const take = async (fields) => {
+    const started = await ada.send("take-leadership", { slug, stream: "prometheus-main", from: "", to: "2026-09-10 13:30:00Z", ...fields });
     return (await ada.answered(slug, started.evidence)).id;
   };
   // The subscription of one of the eight groups is the set that the account counts.
-  const leaders = await take("leaders", { group: "replicator-1" });
-  await take("names", { from: "2026-09-10 12:30:00Z" });
-  await take("follower");
-  await take("idle");
+  const leaders = await take({ topics: "group:replicator-1" });
   const { context: opened, page, complaints } = await openPage(browser);
   const [name, value] = ada.cookie.split("=");
   await opened.addCookies([{ name, value, url: server.address }]);
   await page.goto(`${server.address}/i/${slug}/leadership?of=${leaders}`);
-  const table = await page.locator("main details", { hasText: "Coverage and table" }).locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+  const counts = Object.values(await readCounts(page));
   const text = await page.locator("main").textContent();
   await opened.close();
   const expected = [864, 771, 756, 739, 674, 603, 258, 77];
   assert.equal(expected.reduce((sum, led) => sum + led), 4742);
-  assert.deepEqual(table.map(([, led]) => led), [...expected.map(String), "0", "0"]);
-  assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("elevated"), "clean", "clean", "unknown", "unknown"]);
-  assert.match(text, /4742 partitions have a leader; the 8 brokers that report lead 593 on average/);
-  assert.match(text, /is the order of partitions led, 8 of 8 brokers/);
+  assert.deepEqual(counts.filter(Boolean), expected);
+  assert.match(text, /leads 864 of the 4,742 partitions of the group replicator-1/);
+  assert.match(text, /Same rank order as partitions led/);
   // The lab's exporter covers only the replicated topics, which does not contradict the brokers' own counts.
-  const brokers = await take("leaders", { to: "2026-09-10 15:50:00Z" });
+  const brokers = await take({ to: "2026-09-10 15:50:00Z" });
   const exporter = `E-${brokers.slice(2) - 1}`;
   await ada.answered(slug, exporter);
   const html = await (await ada.get(`/i/${slug}/leadership`)).text();

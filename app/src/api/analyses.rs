@@ -26,8 +26,7 @@ pub async fn read_analysis(
     let descriptor = descriptor.ok_or(ApiError::Missing)?;
     let mut result = analyses.analyze(&session, &slug, state, &name, &params).await?;
     if at.is_none() {
-        let moment = service_types::kafka_readings::ReadingTime::choose(&params);
-        result.followed = backend.kafka.follow_page(&session, &slug, &name, moment).await?;
+        result.followed = backend.kafka.follow_page(&session, &slug, &name, &params).await?;
     }
     let ids = result.evidence.iter().map(|id| ledger::id::AnyId::from(*id));
     let chips = ids.filter_map(|id| Some((id, views::chip::chip(state, id)?))).collect();

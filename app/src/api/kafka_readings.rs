@@ -9,20 +9,21 @@ use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
+use service_types::analyses::Params;
 use service_types::error::ApiError;
+use service_types::kafka_readings::FollowedPage;
 #[cfg(feature = "ssr")]
 use service_types::kafka_readings::ShownReading;
-use service_types::kafka_readings::{FollowedPage, ReadingTime};
 
 /// `None` unless the page of the analysis follows the incident.
 #[server(prefix = "/rpc", endpoint = "kafka-reading", input = GetUrl, output = Text)]
 pub async fn load_followed_page(
     slug: Slug,
     analysis: String,
-    #[server(default)] moment: ReadingTime,
+    #[server(default)] params: Params,
 ) -> Result<Option<FollowedPage>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.kafka.follow_page(&session, &slug, &analysis, moment).await
+    backend.kafka.follow_page(&session, &slug, &analysis, &params).await
 }
 
 /// Stores the reading of the time `at` as evidence, and redirects to a finding that is drafted from it.
@@ -33,9 +34,10 @@ pub async fn store_reading(
     analysis: String,
     stream: StreamKey,
     at: Micros,
+    #[server(default)] topics: String,
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    let shown = ShownReading { analysis, stream, at };
+    let shown = ShownReading { analysis, stream, at, topics };
     let stored = backend.kafka.store_reading(&session, &slug, &command_id, shown.clone()).await?;
     redirect_locally(&format!("/i/{slug}/{}", link_stored_reading(&shown, &stored)));
     Ok(())

@@ -3,6 +3,8 @@
 #[cfg(feature = "ssr")]
 use super::dialog::dialog_url;
 use ledger::id::EvidenceId;
+use leptos_router::location::Url;
+use service_types::analyses::Params;
 #[cfg(feature = "ssr")]
 use service_types::kafka_readings::{ShownReading, StoredReading};
 
@@ -11,6 +13,17 @@ pub(crate) const SETTING_PREFIX: &str = "setting.";
 
 pub(crate) fn name_page(analysis: &str) -> String {
     analysis.replace('_', "-")
+}
+
+/// A query string with its `?`, or nothing if no parameter has a value.
+pub(crate) fn write_query(params: &Params) -> String {
+    let mut query = String::new();
+    for (name, value) in params.0.iter().filter(|(_, value)| !value.is_empty()) {
+        let separator = if query.is_empty() { '?' } else { '&' };
+        query += &format!("{separator}{}={}", Url::escape(name), Url::escape(value));
+    }
+    // The server and the browser differ in whether they escape hyphens.
+    query.replace("%2D", "-")
 }
 
 pub(crate) fn join_ids(ids: &[EvidenceId]) -> String {

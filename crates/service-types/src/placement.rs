@@ -89,6 +89,11 @@ pub struct LeaderRow {
     pub unfetched: u64,
 }
 
+impl LeaderRow {
+    /// More rows would slow the page down, and the CSV file has them.
+    pub const MAX_ROWS: usize = 500;
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PartitionRow {
     /// The topic and the number, such as `orders-4`.

@@ -10,10 +10,13 @@ use core_services::renderer::{to_standalone_svg, to_themed_svg};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::model::refusal::RefusalKind;
+use service_types::analyses::Params;
 use service_types::charts::{ChartRequest, LeadershipChartRequest};
 use service_types::error::ApiError;
+use services::KafkaService;
 use services::caller::Session;
 use std::io;
+use workflows::exports::csv::{format_table, write_rows};
 
 /// Serves a stored body. Everything but images is sandboxed plain text, so HTML cannot run.
 pub async fn raw(
@@ -132,6 +135,21 @@ pub(crate) async fn leadership_table(
 ) -> Response {
     let result = state.engine.charts.leadership_csv(&session, &slug, &request).await;
     respond(result.map(|file| csv_response(&format!("{slug}-leadership"), file)))
+}
+
+/// Serves the partitions of the live Leadership page as CSV.
+pub(crate) async fn live_partitions(
+    State(state): State<AppState>,
+    Extension(session): Extension<Session>,
+    Path(slug): Path<Slug>,
+    Query(params): Query<Params>,
+) -> Response {
+    let file = async {
+        let table = state.engine.kafka.tabulate_live_partitions(&session, &slug, &params).await?;
+        state.engine.audit.record_export(&session, &slug, "Leadership table").await?;
+        write_rows(format_table(&table))
+    };
+    respond(file.await.map(|file| csv_response(&format!("{slug}-leadership"), file)))
 }
 
 fn respond(result: Result<Response, ApiError>) -> Response {

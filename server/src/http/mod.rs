@@ -143,6 +143,7 @@ pub(crate) fn build_router(
         .route("/i/{slug}/leadership/chart.json", get(evidence::leadership_chart))
         .route("/i/{slug}/leadership/chart.svg", get(evidence::leadership_drawing))
         .route("/i/{slug}/leadership/table.csv", get(evidence::leadership_table))
+        .route("/i/{slug}/leadership/partitions.csv", get(evidence::live_partitions))
         .route("/i/{slug}/{id}/raw", get(evidence::raw))
         .route("/i/{slug}/{id}/table.csv", get(evidence::table))
         .route("/i/{slug}/{id}/chart.json", get(evidence::chart))

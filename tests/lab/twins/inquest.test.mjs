@@ -97,7 +97,7 @@ test("both servers answer alike whatever Inquest asks in a drill", async (contex
   });
 
   await step("the queries of the Kafka pages", async () => {
-    for (const what of ["overview", "leaders", "counts", "partitions", "follower", "idle", "queue"]) await send("take-leadership", { what, ...WINDOW });
+    await send("take-leadership", { with_placement: "true", ...WINDOW });
     await send("take-queue-map", { ...WINDOW, ...HEALTHY });
     await send("query-consumer-groups", WINDOW);
   });

@@ -45,20 +45,23 @@ pub(super) fn selection_form(summary: Signal<String>, is_open: bool, fields: Any
 
 /// Opens the query `dialog`, or asks `question` if the user cannot run queries.
 pub fn query_button(page: PageContext, dialog: &'static str, question: &'static str) -> AnyView {
-    styled_query_button(page, "button primary", dialog, question)
+    styled_query_button(page, "button primary", dialog, question, &[])
 }
 
+/// `params` are those of the dialog.
 pub(super) fn styled_query_button(
     page: PageContext,
     class: &'static str,
     dialog: &'static str,
     question: &'static str,
+    params: &[(&str, &str)],
 ) -> AnyView {
+    let url = dialog_url(dialog, params);
     let can_query =
         Memo::new(move |_| page.can_write().then(|| !page.header.read().me.asks.is_empty()));
     let button = move || {
         Some(if can_query.get()? {
-            dialog_button("Query metrics", class, dialog, &[])
+            view! { <a class=class href=url.clone()>"Query metrics"</a> }.into_any()
         } else {
             dialog_button("Ask for data", "button", "ask", &[("text", question)])
         })

@@ -3,8 +3,10 @@
 
 use crate::features::charts::time_range::{Range, format_ongoing_range, format_range};
 use crate::ui::dialog::DialogRequest;
+use crate::ui::page::PageContext;
 use crate::ui::time::use_wall_clock;
 use evidence::time::Window;
+use ledger::model::state::State;
 use ledger::rules::kafka_defaults::{FirstLookWindows, find_first_look_windows};
 use leptos::prelude::*;
 
@@ -39,11 +41,10 @@ pub(super) fn choose_comparison(request: &DialogRequest<'_>) -> ComparedRanges {
 }
 
 /// One range that covers both windows of the first look.
-pub(super) fn choose_history(request: &DialogRequest<'_>) -> Range {
-    let Some(FirstLookWindows { baseline, incident }) = find_first_look_windows(request.state)
-    else {
+pub(super) fn choose_history(page: PageContext, state: &State) -> Range {
+    let Some(FirstLookWindows { baseline, incident }) = find_first_look_windows(state) else {
         return Range::default();
     };
     let start = baseline.start.clamp(incident.start.plus_secs(-MAX_LEAD_SECS), incident.start);
-    format_ongoing_range(request.page, Window { start, ..incident })
+    format_ongoing_range(page, Window { start, ..incident })
 }

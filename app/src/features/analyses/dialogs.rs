@@ -11,37 +11,18 @@ use crate::features::charts::time_range::{Range, TimeRangePicker};
 use crate::features::findings::form::render_drafted_finding;
 use crate::live::Live;
 use crate::ui::analysis_links::SETTING_PREFIX;
-use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
-use crate::ui::field::{
-    Checkbox, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
-};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, hidden, stream_choices};
 use crate::ui::page::PageContext;
+use crate::ui::query_string::with_param;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
-use crate::ui::toast::Toasts;
 use evidence::telemetry::kafka_requests::{MORE_REQUESTS, REQUESTS};
+use kafka::PartitionChoice;
 use ledger::id::EvidenceId;
-use ledger::model::state::{EvidenceKind, Progress};
 use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
 use leptos::prelude::*;
 use service_types::records::QueueMapSubmission;
-
-const LEADER_METRICS: [(&str, &str); 4] = [
-    ("overview", "Partitions led and stall signals"),
-    ("leaders", "Partitions led"),
-    ("counts", "Partitions led, by the brokers' own count"),
-    ("partitions", "Leader of each partition"),
-];
-const OTHER_METRICS: [(&str, &str); 8] = [
-    ("follower", "FetchFollower local time"),
-    ("idle", "Network thread idle ratio"),
-    ("queue", "Request queue size"),
-    ("noleader", "Partitions without a leader"),
-    ("followers", "Under-replicated partitions"),
-    ("moves", "Leader changes and elections"),
-    ("scrapes", "Scrape health"),
-    ("names", "Broker addresses"),
-];
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
@@ -57,31 +38,17 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 fn query_leadership(request: &DialogRequest<'_>) -> Dialog {
     let (page, action) = (request.page, prepare_run::<TakeLeadership>());
-    let (overlays, toasts) = (Overlays::current(), Toasts::current());
-    let counts_leaders = StoredValue::new(true);
-    let choose = move |event| {
-        let metric = event_target_value(&event);
-        counts_leaders.set_value(LEADER_METRICS.iter().any(|(value, _)| *value == metric));
-    };
-    on_answer(action, move |id, headline| {
-        if counts_leaders.get_value() {
-            open_page(page, &format!("leadership?of={id}"));
-        } else {
-            toasts.show(format!("Recorded {id}: {headline}"));
-            overlays.close();
-        }
-    });
-    let metrics = [options(&LEADER_METRICS), options(&OTHER_METRICS)].concat();
+    let choice = request.param("topics").and_then(PartitionChoice::parse).unwrap_or_default();
+    let (topics, subject) = (choice.to_string(), format!("Partitions of {}", choice.describe()));
+    let path = format!("leadership{}", with_param("", "topics", &topics));
+    on_answer(action, move |id| open_page(page, &format!("{path}&of={id}")));
     let stream = stream_field(request);
-    let range = choose_history(request);
+    let range = choose_history(page, request.state);
     let filter = choose_filter(request.state, KafkaPage::Leadership);
     let form = view! {
         <DialogForm action name="query-leadership" submit="Run query">
-            <div on:change=choose><SelectField name="what" label="Metric" options=metrics/></div>
-            {stream} {range_field("Time range", range)}
-            <TextField name="topics" label="Topics (regex)" placeholder="All"/>
-            <TextField name="group" label="Topics of consumer group" placeholder="Any"/>
-            {label_filter(filter)} {run_status(action)}
+            <p>{subject}</p> {hidden("topics", topics)} {hidden("with_placement", true)}
+            {stream} {range_field("Time range", range)} {label_filter(filter)} {run_status(action)}
         </DialogForm>
     };
     Dialog::new("Query leadership", form)
@@ -134,9 +101,9 @@ fn request_path_url(queued: &QueueMapSubmission) -> Option<String> {
 
 fn query_consumer_groups(request: &DialogRequest<'_>) -> Dialog {
     let (page, action) = (request.page, prepare_run::<QueryConsumerGroups>());
-    on_answer(action, move |id, _| open_page(page, &format!("consumer-groups?of={id}")));
+    on_answer(action, move |id| open_page(page, &format!("consumer-groups?of={id}")));
     let stream = stream_field(request);
-    let range = choose_history(request);
+    let range = choose_history(page, request.state);
     let filter = choose_filter(request.state, KafkaPage::ConsumerGroups);
     let form = view! {
         <DialogForm action name="query-consumer-groups" submit="Run query">
@@ -235,25 +202,19 @@ pub(super) fn label_filter(value: String) -> AnyView {
         .into_any()
 }
 
-/// Calls `then` with the evidence and its headline once a submitted query has ended.
-fn on_answer(action: Submission<RunStatus>, then: impl Fn(EvidenceId, String) + 'static) {
+/// Calls `then` with the evidence once a submitted query has ended.
+fn on_answer(action: Submission<RunStatus>, then: impl Fn(EvidenceId) + 'static) {
     let live = use_context::<Live>().unwrap_or_default();
-    let answer = Memo::new(move |_| {
-        let evidence = action.value.get()?.ok()?.evidence?;
-        let record =
-            live.with_displayed(|incident| incident?.state.evidence.get(&evidence).cloned())?;
-        let EvidenceKind::Run(run) = &record.what else { return None };
-        match &run.progress {
-            Progress::Pending => None,
-            Progress::Answered(answer) => {
-                Some((evidence, answer.summary.headline.rounded().phrase()))
-            }
-            Progress::Ended { .. } => Some((evidence, "stopped without a result".to_owned())),
-        }
+    let answered = Memo::new(move |_| {
+        let id = action.value.get()?.ok()?.evidence?;
+        live.with_displayed(|incident| {
+            let state = &incident?.state;
+            (state.evidence.contains_key(&id) && !state.is_pending(id)).then_some(id)
+        })
     });
     effect(move |_| {
-        if let Some((id, headline)) = answer.get() {
-            then(id, headline);
+        if let Some(id) = answered.get() {
+            then(id);
         }
     });
 }

@@ -1,13 +1,13 @@
 //! Shows the present on a Kafka page, with links to its worst moment and its stored evidence.
 
 use super::controls::select_part;
-use super::page::Loaded;
-use super::panels::{banner, card, chart_headline, table_card};
+use super::page::{Loaded, follow_params, reload_with_params};
+use super::panels::{banner, card, table_card};
 use crate::api::kafka_readings::{StoreReading, load_followed_page};
 use crate::features::charts::inline::create_hover_target;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
 use crate::markup::fragments::CURRENT_SECS;
-use crate::ui::analysis_links::name_page;
+use crate::ui::analysis_links::{name_page, write_query};
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
@@ -17,26 +17,31 @@ use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
 use leptos::prelude::*;
+use service_types::analyses::Params;
 use service_types::kafka_readings::{FollowedPage, PageReading, ReadingTime};
 
 #[derive(Clone, Copy)]
 pub(super) struct Followed {
     page: PageContext,
     analysis: &'static str,
-    moment: ReadingTime,
-    data: RwSignal<Option<FollowedPage>>,
+    params: Memo<Params>,
+    pub moment: ReadingTime,
+    pub data: RwSignal<Option<FollowedPage>>,
     /// Whether there is no reading to show instead of the stored evidence.
     pub shows_stored: Signal<bool>,
 }
 
 impl Followed {
-    pub fn start(page: PageContext, analysis: &'static str, (params, initial): &Loaded) -> Self {
+    pub fn start(page: PageContext, analysis: &'static str, (loaded, initial): &Loaded) -> Self {
         let (moment, data) =
-            (ReadingTime::choose(params), RwSignal::new(initial.result.followed.clone()));
+            (ReadingTime::choose(loaded), RwSignal::new(initial.result.followed.clone()));
+        let params = follow_params(loaded.clone());
         let is_stale = keep_current(data, page.frame.read_value().seq, move |at| {
-            let loading = load_followed_page(page.slug(), analysis.to_owned(), moment);
+            let loading =
+                load_followed_page(page.slug(), analysis.to_owned(), params.get_untracked());
             async move { if at.is_none() { loading.await } else { Ok(None) } }
         });
+        reload_with_params(params, loaded.clone(), is_stale);
         reload_with_status(page, is_stale);
         let interval = Memo::new(move |_| {
             let has_problem = data.read().as_ref()?.problem.is_some();
@@ -45,43 +50,30 @@ impl Followed {
         poll(is_stale, interval);
         let shows_stored =
             select_part(data, |data| data.as_ref().is_none_or(|data| data.reading.is_none()));
-        Self { page, analysis, moment, data, shows_stored }
+        Self { page, analysis, params, moment, data, shows_stored }
     }
 
     /// Each part is drawn again only when it changes, so that the controls keep the focus.
     pub fn render(self) -> AnyView {
-        let is_followed = select_part(self.data, Option::is_some);
-        let problem = self.follow_problem();
-        let warning =
-            move || Some(notice(Tone::Warning, format!("No current reading. {}", problem.get()?)));
         let tables = self.select(|reading| reading.tables.clone());
         view! {
-            <Show when=move || is_followed.get()>{self.render_toolbar(problem)}</Show>
-            {warning}
-            {if self.has_one_chart() { self.render_only_chart() } else { self.render_charts() }}
+            {self.render_status(Signal::stored(true))}
+            {self.render_charts()}
             {move || Some(tables.get()?.into_iter().map(table_card).collect_view())}
         }
         .into_any()
     }
 
-    fn has_one_chart(self) -> bool {
-        self.analysis == "leadership"
-    }
-
-    /// The headline and the chart share a card, as they do for stored evidence.
-    fn render_only_chart(self) -> AnyView {
-        let texts = self.select(|reading| (reading.headline.clone(), reading.caveats.clone()));
-        let headline = move || texts.get().map(|(lead, caveats)| chart_headline(lead, caveats));
-        let html = self.select(|reading| reading.charts.first().map(|chart| chart.html.clone()));
-        let html = move || html.get().flatten().unwrap_or_default();
-        view! {
-            <Show when=move || !self.shows_stored.get()>
-                <section class="card card-body stack" aria-label="Partitions led">
-                    {headline} <div node_ref=create_hover_target() inner_html=html></div>
-                </section>
-            </Show>
-        }
-        .into_any()
+    /// Which time is shown and, while `warns` is set, why there is no current reading.
+    pub fn render_status(self, warns: Signal<bool>) -> AnyView {
+        let is_followed = select_part(self.data, Option::is_some);
+        let problem = self.follow_problem();
+        let warning = move || {
+            let problem = problem.get().filter(|_| warns.get())?;
+            Some(notice(Tone::Warning, format!("No current reading. {problem}")))
+        };
+        view! { <Show when=move || is_followed.get()>{self.render_toolbar(problem)}</Show> {warning} }
+            .into_any()
     }
 
     fn render_charts(self) -> AnyView {
@@ -106,7 +98,7 @@ impl Followed {
         .into_any()
     }
 
-    fn select<Part: PartialEq + Send + Sync + 'static>(
+    pub fn select<Part: PartialEq + Send + Sync + 'static>(
         self,
         select: impl Fn(&PageReading) -> Part + Send + Sync + 'static,
     ) -> Signal<Option<Part>> {
@@ -127,14 +119,26 @@ impl Followed {
     }
 
     fn render_toolbar(self, problem: Signal<Option<String>>) -> AnyView {
-        let link = |moment: ReadingTime, query: &str, text: &'static str| {
-            let url = self.page.path(&format!("{}{query}", name_page(self.analysis)));
-            view! { <a href=url aria-current=(moment == self.moment).then_some("true")>{text}</a> }
+        let has_minute = move || !self.params.read().get("minute").is_empty();
+        let link = |moment: ReadingTime, key: &'static str, text: &'static str| {
+            let url = move || {
+                let mut params = self.params.get();
+                params.0.retain(|name, _| matches!(name.as_str(), "topics" | "sum"));
+                params.0.insert("moment".to_owned(), key.to_owned());
+                self.page.path(&(name_page(self.analysis) + &write_query(&params)))
+            };
+            let is_current = move || {
+                let is_earlier = moment == ReadingTime::Now && has_minute();
+                (moment == self.moment && !is_earlier).then_some("true")
+            };
+            view! { <a href=url aria-current=is_current>{text}</a> }
         };
         let at = self.select(|reading| reading.at);
+        let latest = self.select(|reading| reading.times.last().copied());
         let age = move || {
             let at = at.get()?;
-            Some(if self.moment == ReadingTime::Now && problem.read().is_none() {
+            let is_latest = !has_minute() && latest.get().flatten() <= Some(at);
+            Some(if self.moment == ReadingTime::Now && is_latest && problem.read().is_none() {
                 status(Tone::Success, Icon::Dot, &format!("Live, read at {} UTC", at.clock()))
             } else {
                 status(Tone::Warning, Icon::Clock, &format!("As of {} UTC", at.day_time()))
@@ -144,8 +148,8 @@ impl Followed {
             <div class="cluster">
                 <nav class="segmented" aria-label="Time shown">
                     {link(ReadingTime::Now, "", "Now")}
-                    {link(ReadingTime::Worst, "?moment=worst", "Worst moment")}
-                    {link(ReadingTime::Stored, "?moment=stored", "Stored evidence")}
+                    {link(ReadingTime::Worst, "worst", "Worst moment")}
+                    {link(ReadingTime::Stored, "stored", "Stored evidence")}
                 </nav>
                 {age}
                 {self.offer_finding()}
@@ -162,13 +166,15 @@ impl Followed {
             (page.can_write() && page.header.read().me.asks.contains(&stream)).then_some(stream)
         });
         let (action, at) = (Submission::to::<StoreReading>(), self.select(|reading| reading.at));
-        let class = if self.has_one_chart() { "button primary" } else { "button" };
+        let topics = self.select(|reading| reading.choice.to_string());
+        let class = if analysis == "leadership" { "button primary" } else { "button" };
         let form = move || {
             let stream = stream.get()?;
             Some(view! {
                 <CommandForm action name="store-reading" class="push" answers_here=true>
                     {hidden("analysis", analysis)} {hidden("stream", stream.0)}
                     {move || at.get().map(|at| hidden("at", at.0.to_string()))}
+                    {move || topics.get().map(|topics| hidden("topics", topics))}
                     <button type="submit" class=class>"Record as a finding"</button>
                 </CommandForm>
             })

@@ -1,106 +1,140 @@
-//! Kafka's tab Leadership: how many partitions each broker leads, beside its stall signals.
+//! Kafka's tab Leadership: which partitions each broker leads, and what they carry.
 
 mod chart;
+mod choice;
+mod fetch;
+mod screen;
 mod sections;
-mod selection;
+mod table;
 
+use self::fetch::Fetch;
+use self::screen::Screen;
+use self::sections::Sections;
 use super::controls::{select_part, styled_query_button, write_button};
-use super::followed::Followed;
 use super::kafka_header::render_kafka_header;
-use super::page::{Current, Loaded, follow, read_details};
-use super::panels::{banner, styled_finding_button};
-use crate::features::charts::cards::offer_leadership;
+use super::page::Loaded;
+use super::panels::{chart_headline, styled_finding_button};
 use crate::ui::error::FormError;
-use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
-use crate::ui::status::{Tone, empty_state, notice};
-use evidence::time::Micros;
+use crate::ui::refocus::refocus_after_render;
+use crate::ui::status::{Tone, notice};
 use leptos::prelude::*;
-use service_types::charts::LeadershipDisplay;
 use service_types::error::ApiError;
+use service_types::placement::Measure;
 use service_types::records::MissingMinute;
-
-type Data = RwSignal<LeadershipDisplay>;
 
 const QUESTION: &str = "How many partitions does each broker lead?";
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
-    let followed = Followed::start(page, "leadership", &loaded);
-    let Current { data, params, is_stale } =
-        follow(page, loaded, read_details::<LeadershipDisplay>)?;
-    let show_time = Callback::new(move |at: Micros| {
-        let (of, minute) = (data.read_untracked().dashboard.page.ask.over.clone(), at.rfc3339());
-        selection::write_url(&of, &minute);
-        params.update_value(|params| {
-            params.0.extend([("of".to_owned(), of), ("minute".to_owned(), minute)]);
-        });
-        is_stale.set(true);
+    // Choosing other partitions builds the page again.
+    refocus_after_render();
+    let screen = Screen::new(page, loaded)?;
+    let Screen { stored, followed, has_counts, has_stored_counts, .. } = screen;
+    let (fetch, sections) = (Fetch::new(screen), Sections::new(page, stored));
+    let error = select_part(stored, move |stored| {
+        stored.dashboard.page.unread.clone().filter(|_| followed.shows_stored.get())
     });
-    let stored = move || {
-        view! {
-            <Show when=move || !data.read().dashboard.page.readings.is_empty()>{selection::form(data)}</Show>
-            <FormError error=select_part(data, |data| data.dashboard.page.unread.clone())/>
-            {move || data.read().dashboard.page.missed.map(|missed| missing_time(page, missed))}
-            {explain_absence(page, data)}
-            {sections::cards(page, data, show_time)}
-        }
-        .into_any()
+    let missed = select_part(stored, move |stored| {
+        stored.dashboard.page.missed.filter(|_| has_stored_counts.get())
+    });
+    let main = view! {
+        <main id="main" class="page stack kafka" tabindex="-1">
+            {render_kafka_header(page, "Leadership", render_buttons(screen))}
+            {followed.render_status(has_counts)}
+            <FormError error/>
+            {move || missed.get().map(|missed| explain_missing_time(screen, missed))}
+            <section class="card" aria-label="Partitions led">
+                <div class="card-body stack">
+                    <div class="cluster">{choice::render(screen, fetch)} {render_measures(screen)}</div>
+                    <Show when=move || has_counts.get() fallback=move || explain_absence(screen, fetch)>
+                        {render_answer(screen)}
+                    </Show>
+                </div>
+                <Show when=move || has_stored_counts.get()>{sections.render_source()}</Show>
+            </section>
+            {table::render(screen, fetch)}
+            <Show when=move || has_stored_counts.get()>{sections.render_cards()}</Show>
+        </main>
     };
-    let draft = select_part(data, |data| {
-        let page = &data.dashboard.page;
+    Ok(main.into_any())
+}
+
+fn render_buttons(screen: Screen) -> AnyView {
+    let draft = select_part(screen.stored, |stored| {
+        let page = &stored.dashboard.page;
         let section = page.sheets.first()?;
         let resolved = [("of", page.ask.of.clone()), ("minute", page.ask.at.clone())];
         Some((page.stream.clone()?, section.claim.clone()?, section.cites.clone(), resolved))
     });
     let finding = move || {
         let (stream, text, cites, resolved) =
-            draft.get().filter(|_| followed.shows_stored.get())?;
+            draft.get().filter(|_| screen.has_stored_counts.get())?;
         Some(styled_finding_button("button primary", &stream, &text, &cites, &resolved))
     };
-    // Once there is something to see, recording it is the page's main command.
-    let has_chart = Memo::new(move |_| !followed.shows_stored.get() || draft.read().is_some());
     let query = move || {
-        let class = if has_chart.get() { "button" } else { "button primary" };
-        styled_query_button(page, class, "query-leadership", QUESTION)
+        // Once there is something to see, recording it is the page's main command.
+        let class = if screen.has_counts.get() { "button" } else { "button primary" };
+        let topics = screen.choice.read().to_string();
+        styled_query_button(
+            screen.page,
+            class,
+            "query-leadership",
+            QUESTION,
+            &[("topics", &topics)],
+        )
     };
-    let buttons = view! {
-        {write_button("Import CLI output", "kafka-import", &[("page", "leadership")])}
-        {query}
-        {finding}
-    };
-    let main = view! {
-        <main id="main" class="page stack kafka" tabindex="-1">
-            {render_kafka_header(page, "Leadership", buttons.into_any())}
-            {followed.render()}
-            {move || followed.shows_stored.get().then(|| untrack(stored))}
-        </main>
-    };
-    Ok(main.into_any())
+    let import = write_button("Import CLI output", "kafka-import", &[("page", "leadership")]);
+    (import, query, finding).into_any()
 }
 
-/// Says why there is no chart.
-fn explain_absence(page: PageContext, data: Data) -> AnyView {
-    let texts = select_part(data, |data| {
-        data.dashboard.snapshot.is_empty().then(|| (data.headline.clone(), data.caveats.clone()))
-    });
-    let render = move || {
-        let (summary, caveats) = texts.get()?;
-        if summary.is_empty() {
-            let text = "Query Kafka's metrics, or import the output of kafka-topics --describe.";
-            let offer = Some(offer_leadership(page));
-            let content = empty_state(Icon::Bars, "No leadership data yet", text, offer);
-            return Some(view! { <div class="card card-body">{content}</div> }.into_any());
+fn render_measures(screen: Screen) -> AnyView {
+    let link = |measure: Measure| {
+        let key = if measure == Measure::default() { "" } else { measure.key() };
+        let is_current = move || (screen.read_measure() == measure).then_some("true");
+        let url = move || screen.link(&[("sum", key)]);
+        view! { <a href=url aria-current=is_current data-noscroll="">{measure.label()}</a> }
+    };
+    let links = Measure::ALL.into_iter().map(link).collect_view();
+    view! { <nav class="segmented push" aria-label="Sum for each leader">{links}</nav> }.into_any()
+}
+
+fn render_answer(screen: Screen) -> AnyView {
+    let texts = screen.select(|counts| (counts.headline.clone(), counts.lines.clone()));
+    let headline = move || {
+        let (headline, lines) = texts.get();
+        chart_headline(headline, lines)
+    };
+    (headline, chart::render_chart(screen, screen.select(|counts| counts.chart.clone()))).into_any()
+}
+
+/// Says why there are no counts, and how to get them.
+fn explain_absence(screen: Screen, fetch: Fetch) -> AnyView {
+    let reasons = select_part(screen.stored, move |stored| {
+        let problem = screen.followed.data.read().as_ref().and_then(|live| live.problem.clone());
+        let mut reasons: Vec<String> =
+            problem.or_else(|| stored.lack.clone()).into_iter().collect();
+        if reasons.is_empty() && stored.dashboard.snapshot.is_empty() {
+            reasons.extend(Some(stored.headline.clone()).filter(|text| !text.is_empty()));
+            reasons.extend(stored.caveats.iter().cloned());
         }
-        Some(banner(Tone::Warning, summary, caveats))
+        if reasons.is_empty() {
+            let advice = "Query Kafka's metrics, or import the output of kafka-topics --describe.";
+            reasons.push(advice.to_owned());
+        }
+        reasons
+    });
+    let headline = move || {
+        let title = format!("No counts for the partitions of {}", screen.choice.read().describe());
+        chart_headline(title, reasons.get())
     };
-    render.into_any()
+    (headline, fetch.offer()).into_any()
 }
 
-fn missing_time(page: PageContext, missed: MissingMinute) -> AnyView {
+fn explain_missing_time(screen: Screen, missed: MissingMinute) -> AnyView {
     let MissingMinute { of, asked, shown, other } = missed;
     let link = other.map(|other| {
-        let url = page.path(&format!("leadership?of={other}&minute={}", asked.rfc3339()));
+        let url = screen.link(&[("of", &other.to_string()), ("minute", &asked.rfc3339())]);
         view! { <a href=url>{format!("Show {} from {other}", asked.short())}</a> }
     });
     let text = format!("{of} has no sample at {}. Showing {}. ", asked.short(), shown.short());

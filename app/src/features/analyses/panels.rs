@@ -117,7 +117,7 @@ pub(super) fn styled_finding_button(
     let mut params = vec![("stream", stream.0.as_str()), ("text", text), ("evidence", &evidence)];
     if let Some(shown) = &shown {
         params.push(("analysis", shown.name.as_str()));
-        let mut values = shown.params.get_value().0;
+        let mut values = shown.params.get().0;
         values.extend(resolved.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
         for (name, value) in values {
             settings.push((format!("{SETTING_PREFIX}{name}"), value));

@@ -58,7 +58,8 @@ fn read(AnalysisPage { mut result, .. }: AnalysisPage) -> Result<LoadedTraces, A
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
     let current = follow(page, loaded, read)?;
-    let (shown, params) = (select_part(current.data, Clone::clone), current.params);
+    let (shown, params) =
+        (select_part(current.data, Clone::clone), StoredValue::new(current.params.get_untracked()));
     let content = move || {
         let shown = shown.get();
         let place = Place::new(page, &shown.details, params);

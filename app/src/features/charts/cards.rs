@@ -161,7 +161,7 @@ fn explain_missing_leadership(notice: &str) -> AnyView {
 }
 
 /// A button that charts leadership, shown if the user can query a source with Kafka metrics.
-pub(crate) fn offer_leadership(page: PageContext) -> AnyView {
+fn offer_leadership(page: PageContext) -> AnyView {
     let stream = RwSignal::new(None);
     let can_query = Memo::new(move |_| page.can_write() && !page.header.read().me.asks.is_empty());
     effect(move |_| {
@@ -181,8 +181,7 @@ fn query_form(page: PageContext, stream: StreamKey) -> AnyView {
     let (from, to) = range_around_onset(page);
     view! {
         <CommandForm action name="chart-leadership">
-            {hidden("stream", stream.0)} {hidden("what", "overview")}
-            {hidden("from", from)} {hidden("to", to)}
+            {hidden("stream", stream.0)} {hidden("from", from)} {hidden("to", to)}
             <button type="submit" class="button">"Chart Kafka leadership"</button>
             {run_status(action)}
         </CommandForm>

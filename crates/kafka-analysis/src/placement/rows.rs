@@ -9,8 +9,6 @@ use std::cmp::Ordering;
 
 /// A leader shows this many partitions until its row is opened.
 const FOLDED_ROWS: usize = 5;
-/// An opened row shows as many as one query fetches. The CSV file has all rows of an import.
-const OPEN_ROWS: usize = 500;
 /// Consumers commit every five seconds by default, so less lag than this time's writes is usual.
 const USUAL_LAG_SECS: f64 = 15.0;
 /// A leader's part of the lag must exceed its part of the load by this much, since both vary.
@@ -137,7 +135,7 @@ impl<'a> Listing<'a> {
     fn write_leader(&self, group: &Group<'_>) -> LeaderRow {
         let (leader, step) = (group.leader, self.step);
         let is_open = leader.id == self.ask.leader;
-        let shown = group.partitions.iter().take(if is_open { OPEN_ROWS } else { FOLDED_ROWS });
+        let shown = group.partitions.iter().take(if is_open { LeaderRow::MAX_ROWS } else { FOLDED_ROWS });
         let rows: Vec<PartitionRow> = shown.map(|listed| self.write_partition(listed)).collect();
         let partitions = leader.partitions.get(step);
         let known = if is_open { rows.len() } else { group.partitions.len() };

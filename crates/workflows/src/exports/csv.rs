@@ -151,7 +151,7 @@ fn format_series(series: &[Series]) -> impl Iterator<Item = Vec<String>> {
 }
 
 /// The header, followed by the rows.
-pub(crate) fn format_table(table: &Table) -> Vec<Vec<String>> {
+pub fn format_table(table: &Table) -> Vec<Vec<String>> {
     let cell = |cell: &Cell| match cell {
         Cell::Number(number) => number.text().to_owned(),
         Cell::Text(value) => escape_formula(value),

@@ -1,7 +1,6 @@
 //! The page's chart. A click on a lane, or an arrow key, shows another time.
 
-use super::Data;
-use crate::features::analyses::controls::select_part;
+use super::screen::Screen;
 use crate::features::charts::inline::create_hover_target;
 use crate::ui::reactive::effect;
 use evidence::time::Micros;
@@ -9,17 +8,10 @@ use leptos::ev::{KeyboardEvent, MouseEvent};
 use leptos::prelude::*;
 use leptos::web_sys::Element;
 
-pub(super) fn render_chart(data: Data, show_time: Callback<Micros>) -> AnyView {
-    let markup = select_part(data, |data| data.chart.clone());
-    let times =
-        select_part(
-            data,
-            |data| {
-                if data.has_lanes { data.dashboard.times.clone() } else { Vec::new() }
-            },
-        );
-    let has_lanes = move || !times.read().is_empty();
-    let shown = select_part(data, |data| data.dashboard.snapshot.first()?.as_of);
+pub(super) fn render_chart(screen: Screen, markup: Signal<String>) -> AnyView {
+    let times = screen.select(|counts| counts.times.clone());
+    let has_lanes = move || !times.read().is_empty() && !markup.read().is_empty();
+    let shown = screen.select(|counts| Some(counts.at));
     // The keys go on from the time that was last asked for, which may be ahead of the response.
     let asked = StoredValue::new(None);
     effect(move |_| {
@@ -34,7 +26,7 @@ pub(super) fn render_chart(data: Data, show_time: Callback<Micros>) -> AnyView {
         let at = times.with_untracked(|times| times.get(position).or(times.last()).copied());
         if let Some(at) = at {
             asked.set_value(Some(at));
-            show_time.run(at);
+            screen.show_time(at);
         }
     };
     let step = move |event: KeyboardEvent| {
@@ -60,6 +52,7 @@ pub(super) fn render_chart(data: Data, show_time: Callback<Micros>) -> AnyView {
     };
     view! {
         <div
+            id="leadership-chart"
             class="choose-time"
             role="group"
             aria-label=move || has_lanes().then_some("Chart. The arrow keys show another time.")
@@ -76,13 +69,14 @@ pub(super) fn render_chart(data: Data, show_time: Callback<Micros>) -> AnyView {
     .into_any()
 }
 
-/// The area of the lanes names its first and last time, in milliseconds.
+/// The lanes name their first and last time in milliseconds, and so does a chart of sums for its plot.
 fn find_clicked_time(event: &MouseEvent) -> Option<Micros> {
-    let lanes = event_target::<Element>(event).closest(".leadership-lanes").ok()??;
-    let range = lanes.get_attribute("data-range")?;
+    let chart = event_target::<Element>(event).closest("[data-range]").ok()??;
+    let range = chart.get_attribute("data-range")?;
     let (start, end) = range.split_once(' ')?;
     let (start, end) = (start.parse::<f64>().ok()?, end.parse::<f64>().ok()?);
-    let area = lanes.get_bounding_client_rect();
+    let plot = chart.query_selector("svg[role=img]").ok()?.unwrap_or(chart);
+    let area = plot.get_bounding_client_rect();
     let share = (f64::from(event.client_x()) - area.left()) / area.width();
     Micros::from_secs_f64((start + share * (end - start)) / 1_000.0)
 }

@@ -1,11 +1,7 @@
-//! The cards of the Leadership page.
+//! What the Leadership page adds about stored evidence: its source, signals, remarks and related items.
 
-use super::Data;
-use super::chart::render_chart;
 use crate::features::analyses::controls::{select_part, write_button};
-use crate::features::analyses::panels::{
-    card, chart_columns, chart_headline, disclosure, name_source, note_list,
-};
+use crate::features::analyses::panels::{card, chart_columns, disclosure, name_source, note_list};
 use crate::features::charts::chart::Chart;
 use crate::features::charts::menu::chart_menu;
 use crate::features::charts::refresh::memoize_cards;
@@ -13,43 +9,23 @@ use crate::ui::analysis_links::join_ids;
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;
-use crate::ui::reactive::{For, Show};
+use crate::ui::reactive::For;
 use crate::ui::result_table::render_table;
 use evidence::time::Micros;
 use ledger::id::AnyId;
 use leptos::prelude::*;
-use service_types::charts::{ChartLinks, Population};
+use service_types::charts::{ChartLinks, LeadershipDisplay};
 use service_types::records::{LeadershipSection, SectionChart};
 use views::chip::Chips;
 
 /// A longer table starts collapsed.
 const MAX_OPEN_ROWS: usize = 12;
 
-pub(super) fn cards(page: PageContext, data: Data, show_time: Callback<Micros>) -> AnyView {
-    let sections = Sections {
-        page,
-        data,
-        show_time,
-        chips: select_part(data, |data| data.dashboard.page.chips.clone()),
-    };
-    let titles = move || -> Vec<String> {
-        data.read()
-            .dashboard
-            .page
-            .sheets
-            .iter()
-            .skip(1)
-            .filter(|section| !is_history(section))
-            .map(|section| section.title.clone())
-            .collect()
-    };
-    view! {
-        <Show when=move || !data.read().dashboard.snapshot.is_empty()>{sections.chart_card()}</Show>
-        {sections.signal_card()}
-        <For each=titles key=Clone::clone children=move |title| sections.follow(title)/>
-        {move || sections.related()}
-    }
-    .into_any()
+#[derive(Clone, Copy)]
+pub(super) struct Sections {
+    page: PageContext,
+    data: RwSignal<LeadershipDisplay>,
+    chips: Signal<Chips>,
 }
 
 /// The history has no card of its own, because the chart shows it.
@@ -57,78 +33,59 @@ fn is_history(section: &LeadershipSection) -> bool {
     section.pin.is_some()
 }
 
-#[derive(Clone, Copy)]
-struct Sections {
-    page: PageContext,
-    data: Data,
-    show_time: Callback<Micros>,
-    chips: Signal<Chips>,
+fn find_history(data: &LeadershipDisplay) -> Option<&LeadershipSection> {
+    let mut sections = data.dashboard.page.sheets.iter().skip(1);
+    sections.find(|section| data.has_lanes && is_history(section))
 }
 
 impl Sections {
-    /// The headline and the chart, with everything else about their evidence folded below them.
-    fn chart_card(self) -> AnyView {
-        let Self { data, chips, .. } = self;
-        let texts = select_part(data, |data| (data.headline.clone(), data.caveats.clone()));
-        let headline = move || {
-            let (headline, caveats) = texts.get();
-            chart_headline(headline, caveats)
+    pub fn new(page: PageContext, data: RwSignal<LeadershipDisplay>) -> Self {
+        Self { page, data, chips: select_part(data, |data| data.dashboard.page.chips.clone()) }
+    }
+
+    /// The cards below the table of partitions.
+    pub fn render_cards(self) -> AnyView {
+        let titles = move || -> Vec<String> {
+            let page = &self.data.read().dashboard.page;
+            let others = page.sheets.iter().skip(1).filter(|section| !is_history(section));
+            others.map(|section| section.title.clone()).collect()
         };
-        let snapshot = select_part(data, |data| data.dashboard.page.sheets.first().cloned());
-        let history = select_part(data, |data| {
-            let mut sections = data.dashboard.page.sheets.iter().skip(1);
-            sections.find(|section| data.has_lanes && is_history(section)).cloned()
-        });
-        let remarks = move || {
-            let mut remarks = snapshot.get()?.remarks;
-            for remark in history.get().into_iter().flat_map(|history| history.remarks) {
-                if !remarks.contains(&remark) {
-                    remarks.push(remark);
-                }
-            }
-            note_list(remarks)
-        };
-        let evidence = select_part(data, |data| {
-            data.dashboard.snapshot.first().map(|card| card.links.pin.evidence)
-        });
-        let has_lanes = select_part(data, |data| data.has_lanes);
-        let marked = Memo::new(move |_| history.get().map(|history| history.marked));
         view! {
-            <section class="card" aria-label="Partitions led">
-                <div class="card-body stack">
-                    <div class="chart-heading">
-                        {headline}
-                        <div class="cluster">{self.population_switch()} {self.menu()}</div>
-                    </div>
-                    {render_chart(data, self.show_time)}
-                    <div class="cluster">
-                        {move || evidence.get().map(|id| name_source(id, chips))}
-                        <p class="meta push needs-script time-hint" hidden=move || !has_lanes.get()>
-                            "Click a lane, or use the arrow keys, to see another time."
-                        </p>
-                    </div>
-                    {remarks}
-                </div>
-                {disclosure("Coverage and table", self.details(snapshot))}
-                <Show when=move || has_lanes.get()>
-                    {disclosure("Counts over time", self.details(history))}
-                </Show>
-                {move || self.markers(marked.get()?)}
-            </section>
+            {self.signal_card()}
+            <For each=titles key=Clone::clone children=move |title| self.follow(title)/>
+            {move || self.related()}
         }
         .into_any()
     }
 
-    /// Names the partitions that the page counts, and leads to the other sets.
-    fn population_switch(self) -> AnyView {
-        let populations = select_part(self.data, |data| data.populations.clone());
-        let to_link = move |Population { name, query, is_shown }| {
-            let url = self.page.path(&format!("leadership?{query}"));
-            view! { <a href=url aria-current=is_shown.then_some("true")>{name}</a> }
-        };
-        let links = move || populations.get().into_iter().map(to_link).collect_view();
-        view! { <nav class="segmented populations" aria-label="Partitions counted">{links}</nav> }
-            .into_any()
+    /// The end of the chart's card: its evidence, the remarks on it, and its markers.
+    pub fn render_source(self) -> AnyView {
+        let Self { data, chips, .. } = self;
+        let remarks = select_part(data, |data| {
+            let mut remarks = Vec::new();
+            let sections = data.dashboard.page.sheets.first().into_iter().chain(find_history(data));
+            for remark in sections.flat_map(|section| &section.remarks) {
+                if !remarks.contains(remark) {
+                    remarks.push(remark.clone());
+                }
+            }
+            remarks
+        });
+        let evidence = select_part(data, |data| {
+            data.dashboard.snapshot.first().map(|card| card.links.pin.evidence)
+        });
+        let marked = select_part(data, |data| Some(find_history(data)?.marked.clone()));
+        view! {
+            <div class="card-body stack tight chart-evidence">
+                <div class="cluster">
+                    {move || evidence.get().map(|id| name_source(id, chips))}
+                    <div class="push">{self.menu()}</div>
+                </div>
+                {move || note_list(remarks.get())}
+            </div>
+            {move || self.markers(marked.get()?)}
+        }
+        .into_any()
     }
 
     /// Pins and downloads have what the chart shows: the history, or else the selected time.
@@ -145,15 +102,6 @@ impl Sections {
         let render = move || {
             let card = cards.get().pop()?;
             Some(chart_menu(&card.title, ChartLinks { page: String::new(), ..card.links }))
-        };
-        render.into_any()
-    }
-
-    fn details(self, section: Signal<Option<LeadershipSection>>) -> AnyView {
-        let render = move || {
-            let mut section = section.get()?;
-            section.notes.splice(0..0, [section.about.clone(), section.said.clone()]);
-            Some((section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section)))
         };
         render.into_any()
     }
@@ -199,7 +147,7 @@ impl Sections {
         let tools =
             (chip_list(section.cites.iter().copied(), self.chips), contradiction).into_any();
         let table =
-            (section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section))
+            (section.table.as_ref().map(|table| render_table(table, 0)), self.link_file(&section))
                 .into_any();
         let LeadershipSection { title, about, charts, said: summary, remarks, .. } = section;
         let body = view! {
@@ -218,18 +166,10 @@ impl Sections {
         view! { <div><Chart address query sentence=summary dated=true/></div> }.into_any()
     }
 
-    fn notes(self, section: &LeadershipSection) -> AnyView {
-        let notes =
-            section.notes.iter().chain([&section.pin_shows]).filter(|note| !note.is_empty());
+    fn link_file(self, section: &LeadershipSection) -> AnyView {
         let url = self.page.path(&format!("leadership/table.csv?{}", section.file));
         let text = format!("Download all {} rows as CSV", grouped_len(section.rows));
-        view! {
-            <div class="card-body stack tight">
-                {note_list(notes.cloned().collect())}
-                <p class="meta"><a href=url rel="external">{text}</a></p>
-            </div>
-        }
-        .into_any()
+        view! { <p class="card-body meta"><a href=url rel="external">{text}</a></p> }.into_any()
     }
 
     fn markers(self, markers: Vec<(AnyId, Micros, String)>) -> Option<AnyView> {
