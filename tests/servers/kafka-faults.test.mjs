@@ -33,7 +33,7 @@ function watch(replay, slug) {
     async readAt(time, analysis = "leadership") {
       await replay.playUntil(time);
       return until(`the reading of ${toTime(time)}`, async () => {
-        const { reading } = await load(`kafka-reading?analysis=${analysis}&moment=Now`);
+        const { reading } = await load(`kafka-reading?analysis=${analysis}`);
         return reading?.at === time * 1e6 && reading;
       });
     },

@@ -27,9 +27,10 @@ test("a Kafka incident follows the present without any setup", async (context) =
   const load = async (path, viewer = ada) => (await viewer.get(`/rpc/${path}&slug=${slug}`)).json();
   const loadBrokers = async () => readLeadership(await loadRoom(ada, slug)).brokers;
   const loadCounts = async () => Object.values(await loadBrokers()).map(({ led }) => led);
-  const loadPage = (analysis, moment = "Now", viewer = ada) => load(`kafka-reading?analysis=${analysis}&moment=${moment}`, viewer);
-  const loadWorst = (analysis) => until("the worst moment", async () => (await loadPage(analysis, "Worst")).reading);
-  const countQueries = () => relay.requests.filter(({ query }) => query?.includes("kafka")).length;
+  const loadPage = (analysis, params = "", viewer = ada) => load(`kafka-reading?analysis=${analysis}${params}`, viewer);
+  const loadWorst = (analysis) => until("the worst moment", async () => (await loadPage(analysis, "&params[moment]=worst")).reading);
+  // The page also reads the placement of the partitions, which the overview does not need.
+  const countQueries = () => relay.requests.filter(({ query }) => query?.includes("leadercount")).length;
   async function readAt(clock, analysis = "leadership") {
     await replay.playUntil(at(clock));
     return until(`the reading of ${clock}`, () => loadPage(analysis).then(({ reading }) => reading?.at === at(clock) * 1e6 && reading));
@@ -44,6 +45,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
     const reading = await readAt("07:02:00");
     assert.equal(reading.headline, "kafka-2 has been missing since 07:00. The other brokers lead 42 partitions, up from 28.");
     assert.doesNotMatch(describe(reading), /election|skew|even share/);
+    assert.equal(countQueries(), 2);
     const room = await loadRoom(ada, slug);
     assert.match(readLeadership(room).headline, /^kafka-2 has been missing since 07:00/);
     assert.doesNotMatch(readLeadership(room).headline, /As of/);
@@ -52,10 +54,11 @@ test("a Kafka incident follows the present without any setup", async (context) =
   });
 
   await context.test("somebody without a stream shares the reading, and cannot store it", async () => {
-    const { reading } = await loadPage("leadership", "Now", ben);
+    const sent = countQueries();
+    const { reading } = await loadPage("leadership", "", ben);
     assert.match(reading.headline, /kafka-2 has been missing/);
     assert.equal((await store(ben, "leadership", reading)).status, 403);
-    assert.equal(countQueries(), 2);
+    assert.equal(countQueries(), sent);
     assert.deepEqual((await (await ada.get(`/i/${slug}/state`)).json()).state.evidence, {});
   });
 

@@ -67,7 +67,7 @@ test("a Prometheus that others share", async (context) => {
     }
   }
   const readLeaders = (incident) => until("a reading of the leaders", async () => {
-    const { reading, problem } = await load(incident, "kafka-reading?analysis=leadership&moment=Now");
+    const { reading, problem } = await load(incident, "kafka-reading?analysis=leadership");
     return reading?.headline ?? (!problem?.includes("Still querying") && problem);
   });
   const OWN_CLUSTER = /^orders-3\S* has been missing.* 90 partitions/;

@@ -55,7 +55,9 @@ pub(super) async fn share_room(
         None => backend.alerts.share_drawing(session, slug, state, &readings, draw).await?,
         Some(_) => draw.await,
     };
-    let mut room = drawing.content.downcast_ref::<Room>().cloned().unwrap_or_default();
+    let Some(mut room) = drawing.content.downcast_ref::<Room>().cloned() else {
+        return Err(ApiError::Failed { reference: "the shared drawing is not a room".to_owned() });
+    };
     room.follows_kafka = at.is_none() && backend.kafka.follows_kafka(state);
     if state.alert().is_none() {
         return Ok(room);

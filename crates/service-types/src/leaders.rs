@@ -2,7 +2,7 @@
 
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
-use kafka::Circumstances;
+use kafka::{Circumstances, PartitionChoice};
 use safe_html::Html;
 use serde::{Deserialize, Serialize};
 
@@ -16,20 +16,21 @@ pub struct Leaders {
     pub problem: Option<String>,
     /// In the order of their names.
     pub brokers: Vec<BrokerLeaders>,
-    /// The total divided by all brokers, including missing ones. `None` if the total is unknown.
-    /// Screens show the mean of the brokers that report instead.
-    pub even_share: Option<f64>,
     #[serde(default)]
     pub circumstances: Circumstances,
     pub balance: Balance,
-    /// The main result in one sentence.
-    pub summary: String,
-    /// Other results, the coverage and advice.
+    /// The partitions that are counted.
+    #[serde(default)]
+    pub choice: PartitionChoice,
+    /// The whole cluster's counts at the same time, if only some partitions are counted.
+    #[serde(default)]
+    pub cluster: Option<Box<Leaders>>,
+    /// The coverage and advice.
     pub caveats: Vec<String>,
     /// `None` if the spans are as exact as the samples.
     #[serde(default)]
     pub coarse_history: Option<CoarseHistory>,
-    /// The title of stored counts that may leave out some partitions.
+    /// The title of stored counts that may leave out partitions which `choice` includes.
     #[serde(default)]
     pub population: Option<String>,
 }
@@ -38,8 +39,10 @@ impl Leaders {
     /// The time that the spans cover. `None` for a single snapshot.
     pub fn find_history(&self) -> Option<Window> {
         let starts = self.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
+        let ends = self.brokers.iter().filter_map(|broker| Some(broker.spans.last()?.end));
+        let window = Window { start: starts.min()?, end: ends.fold(self.at, Micros::max) };
         // A first reading without a history has spans of one second.
-        Some(Window { start: starts.min()?, end: self.at }).filter(|window| window.secs() > 1)
+        (window.secs() > 1).then_some(window)
     }
 }
 
@@ -60,6 +63,11 @@ impl CoarseHistory {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct BrokerLeaders {
+    /// Its ID, pod or instance in the source.
+    #[serde(default)]
+    pub id: String,
+    #[serde(default)]
+    pub host: Option<String>,
     pub name: String,
     /// A broker that does not report has zero if the others account for all partitions, and else none.
     pub led: Option<u64>,
@@ -69,6 +77,17 @@ pub struct BrokerLeaders {
     /// The periods in which it was blocked, in time order.
     #[serde(default)]
     pub blocked: Vec<Window>,
+    /// The periods in which it throttled clients, in time order.
+    #[serde(default)]
+    pub throttled: Vec<Window>,
+}
+
+impl BrokerLeaders {
+    /// The count that its spans have for a time. A span excludes its end.
+    pub fn find_led(&self, at: Micros) -> Option<u64> {
+        let span = self.spans.get(self.spans.partition_point(|span| span.end <= at))?;
+        (span.start <= at).then_some(span.led)
+    }
 }
 
 /// A period in which a broker reported the same count.

@@ -3,21 +3,19 @@
 use super::analysis::ClusterAnalysis;
 use super::cards::{DIRECTORY_OFFLINE, to_status};
 use super::history::ClusterHistory;
-use super::leaders::list_stored_spans;
+use super::leaders::{compare_with_cluster, list_stored_spans};
 use charts::inline::{Status, Tone};
-use charts::{LeadershipBroker, LeadershipChart, LedSpan};
+use charts::{LeadershipBroker, LeadershipChart, LeadershipHeadline, LedSpan};
 use evidence::time::{Micros, Window};
-use kafka::{Broker, Condition, Judgement, Stall, Unavailability};
+use kafka::{Broker, Condition, Judgement, PartitionChoice, Stall, Unavailability};
 use service_types::leaders::{BrokerLeaders, BrokerState, Leaders, Span};
 
 /// The chart of a reading, without markers.
 pub fn chart_leaders(leaders: &Leaders) -> LeadershipChart {
-    let starts = leaders.brokers.iter().filter_map(|broker| Some(broker.spans.first()?.start));
-    let window = starts.min().map(|start| Window { start, end: leaders.at });
     let mut chart = LeadershipChart {
         brokers: leaders.brokers.iter().map(chart_read_broker).collect(),
-        // A first reading without a history has spans of one second.
-        window: window.filter(|window| window.secs() > 1),
+        window: leaders.find_history(),
+        population: (leaders.choice != PartitionChoice::Cluster).then(|| leaders.choice.describe()),
         at: leaders.at,
         is_live: leaders.is_live,
         ..LeadershipChart::default()
@@ -26,11 +24,21 @@ pub fn chart_leaders(leaders: &Leaders) -> LeadershipChart {
     chart
 }
 
+/// The headline of a reading's chart, with the cluster's count after its lead.
+pub fn write_headline(leaders: &Leaders, chart: &LeadershipChart) -> LeadershipHeadline {
+    let mut headline = chart.headline();
+    if let Some(comparison) = compare_with_cluster(leaders, &headline.lead) {
+        headline.rest = format!("{comparison} {}", headline.rest).trim_end().to_owned();
+    }
+    headline
+}
+
 fn chart_read_broker(read: &BrokerLeaders) -> LeadershipBroker {
     let mut broker = LeadershipBroker::default();
     broker.name.clone_from(&read.name);
     broker.spans = convert_spans(&read.spans);
     broker.blocked.clone_from(&read.blocked);
+    broker.throttled.clone_from(&read.throttled);
     let is_silent = read.state == BrokerState::NotReporting;
     broker.led = read.led.filter(|led| *led > 0 || !is_silent);
     broker.has_missed_scrape = is_silent && broker.led.is_some();
@@ -53,8 +61,11 @@ impl ClusterAnalysis {
     /// The chart of the selected time, with lanes if a history counts the same partitions.
     pub(super) fn to_chart(&self) -> LeadershipChart {
         let selected = &self.snapshot.distribution.counts().brokers;
+        let missing = self.snapshot.distribution.list_missing();
+        let chart_broker = |broker| self.chart_stored_broker(broker, missing.contains(&broker));
         let mut chart = LeadershipChart {
-            brokers: selected.iter().map(|broker| self.chart_stored_broker(broker)).collect(),
+            brokers: selected.iter().map(chart_broker).collect(),
+            population: self.population.clone(),
             at: self.snapshot.at,
             circumstances: self.snapshot.distribution.circumstances(),
             ..LeadershipChart::default()
@@ -90,20 +101,21 @@ impl ClusterAnalysis {
             broker.name.clone_from(&past.label);
             broker.spans = spans;
             broker.blocked = self.list_blocked(&past.broker);
+            broker.throttled = self.list_throttled(&past.broker);
             chart.brokers.push(broker);
         }
     }
 
     /// Everything but the spans.
-    fn chart_stored_broker(&self, stored: &Broker) -> LeadershipBroker {
+    fn chart_stored_broker(&self, stored: &Broker, is_missing: bool) -> LeadershipBroker {
         let distribution = &self.snapshot.distribution;
-        let is_missing = distribution.list_missing().contains(&stored);
         let mut rows = self.ranking.iter().flat_map(|ranked| &ranked.rows);
         let condition = rows.find(|row| row.broker.id == stored.id).and_then(|row| row.condition);
         let neutral = |label| Some(Status { tone: Tone::Neutral, label });
         let mut broker = LeadershipBroker::default();
         broker.name = stored.label(&distribution.counts().brokers);
         broker.blocked = self.list_blocked(stored);
+        broker.throttled = self.list_throttled(stored);
         broker.led = stored.led.filter(|_| !is_missing);
         broker.has_missed_scrape = stored.out == Some(Unavailability::DidNotReport) && !is_missing;
         broker.is_slow = condition == Some(Condition::Elevated);

@@ -3,7 +3,9 @@
 //! They are sent again and again, so their responses must be small. They read only the brokers' own
 //! counts, whose number does not grow with the partitions. The snapshot has the stall signals only of
 //! brokers that are beyond a limit, and the history has a point only where a count changes or a broker
-//! is blocked.
+//! is blocked or throttles. The counts of some partitions come from [`exporter`] instead.
+
+mod exporter;
 
 use super::{
     LeadershipMetric, QueryFilter, RUNNING, Source, add_label, build_queries, query_for,
@@ -13,6 +15,7 @@ use crate::brokers::broker_label;
 use crate::conditions::WARM_UP_SECS;
 use crate::ranking::{BUSY_IDLE, SLOW_FOLLOWER_MS};
 use crate::roles::{Role, is_context};
+use crate::throttling::select_throttled;
 use crate::{
     Broker, Condition, Conditions, Distribution, KnownBrokers, LeadershipSeries,
     MAX_PROCESSOR_IDLE, Signal,
@@ -24,10 +27,34 @@ use std::collections::BTreeMap;
 
 /// Marks the series of a stall signal with its position among the signals.
 const SIGNAL_LABEL: &str = "inquest_signal";
-/// The value of that label on the series of a history that say when a broker was blocked.
-const BLOCKED: &str = "blocked";
-/// Gives a peak, a trough or a blocked broker the length of a step, in seconds.
+/// Gives a peak, a trough or a hindrance the length of a step, in seconds.
 const STEP_LABEL: &str = "inquest_step";
+
+/// A state of a broker that a chart shows as a bar.
+#[derive(Clone, Copy)]
+pub enum Hindrance {
+    Blocked,
+    Throttling,
+}
+
+impl Hindrance {
+    /// The value of [`SIGNAL_LABEL`] on the series that say when a broker was in this state.
+    fn tag(self) -> &'static str {
+        match self {
+            Self::Blocked => "blocked",
+            Self::Throttling => "throttling",
+        }
+    }
+
+    /// One series for each broker that `selected` has.
+    fn mark(self, selected: &str, labels: &str) -> String {
+        add_label(&format!("count by ({labels}) ({selected})"), SIGNAL_LABEL, self.tag())
+    }
+
+    fn is_marked_on(self, series: &Series) -> bool {
+        series.label(SIGNAL_LABEL) == Some(self.tag())
+    }
+}
 
 pub struct PresentQueries {
     /// The selector of the leader counts.
@@ -36,14 +63,18 @@ pub struct PresentQueries {
     signals: Vec<String>,
     /// Selects the brokers that are blocked. `None` if the source lacks that signal.
     blocked: Option<String>,
+    /// Likewise the brokers that throttle clients.
+    throttling: Option<String>,
 }
 
-/// The response to [`PresentQueries::write_snapshot`].
+/// The response to [`PresentQueries::write_snapshot`], or to a query of kafka_exporter's counts.
 pub struct PresentCounts {
     pub distribution: Distribution,
     /// The label that names the brokers.
     label: &'static str,
     conditions: Vec<Conditions>,
+    /// A series for each broker that throttles clients.
+    throttling: Vec<Series>,
 }
 
 /// A broker's count from one time on.
@@ -71,8 +102,14 @@ impl PresentQueries {
         let signals = [LeadershipMetric::ProcessorIdle, LeadershipMetric::FollowerLocalTime];
         let signals =
             signals.into_iter().filter_map(|signal| write_signal(&source, signal, &led)).collect();
-        let blocked = write_blocked(&source);
-        Some(Self { counts: write_counts(&source, &led, places), led, signals, blocked })
+        let (blocked, throttling) = (write_blocked(&source), select_throttled(names, matchers));
+        Some(Self {
+            counts: write_counts(&source, &led, places),
+            led,
+            signals,
+            blocked,
+            throttling,
+        })
     }
 
     /// An instant query.
@@ -80,6 +117,11 @@ impl PresentQueries {
         let mut parts = vec![self.counts.clone()];
         for (position, signal) in self.signals.iter().enumerate() {
             parts.push(add_label(signal, SIGNAL_LABEL, &position.to_string()));
+        }
+        if let Some(throttling) = &self.throttling {
+            parts.push(
+                Hindrance::Throttling.mark(throttling, &LabelRole::Broker.names().join(", ")),
+            );
         }
         parts.join(" or ")
     }
@@ -98,9 +140,11 @@ impl PresentQueries {
             let own: Vec<Series> = series.extract_if(.., is_own).collect();
             conditions.push(Conditions::assess(&Signal::of_answer(query, &own), &own));
         }
+        let throttling =
+            series.extract_if(.., |one| Hindrance::Throttling.is_marked_on(one)).collect();
         let counts = LeadershipSeries::read(&self.counts, &series)?;
         let distribution = counts.distribution(*counts.times().last()?, &KnownBrokers::default());
-        Some(PresentCounts { distribution, label: broker_label(&series)?, conditions })
+        Some(PresentCounts { distribution, label: broker_label(&series)?, conditions, throttling })
     }
 
     /// The snapshot without the stall signals, which can also be sent as a range query.
@@ -127,7 +171,7 @@ impl PresentQueries {
 
     /// A range query that has each count at `start` and wherever it changes, and -1 where it ends.
     /// With a long step, it also has the peaks and troughs between those points. Further series have a
-    /// point at each step at which a broker is blocked.
+    /// point at each step at which a broker is blocked or throttles.
     pub fn write_history(&self, counts: &PresentCounts, start: Micros, step_secs: u32) -> String {
         let (label, led, start) = (counts.label, &self.led, start.secs());
         let current = format!("max by ({label}) ({led})");
@@ -149,16 +193,23 @@ impl PresentQueries {
             parts.push(write_extreme(Role::Peak, "max", "<="));
             parts.push(write_extreme(Role::Trough, "min", ">="));
         }
-        if let Some(blocked) = &self.blocked {
-            let brokers = format!("count by ({label}) ({blocked})");
-            let marked = add_label(&brokers, SIGNAL_LABEL, BLOCKED);
-            parts.push(add_label(&marked, STEP_LABEL, &step_secs.to_string()));
+        for (hindrance, selected) in
+            [(Hindrance::Blocked, &self.blocked), (Hindrance::Throttling, &self.throttling)]
+        {
+            let marked = selected.as_ref().map(|selected| hindrance.mark(selected, label));
+            parts.extend(
+                marked.map(|marked| add_label(&marked, STEP_LABEL, &step_secs.to_string())),
+            );
         }
         parts.join(" or ")
     }
 }
 
 impl PresentCounts {
+    pub fn is_throttling(&self, broker: &Broker) -> bool {
+        self.select(broker, &self.throttling).next().is_some()
+    }
+
     /// The worst condition that a stall signal shows.
     pub fn find_condition(&self, broker: &Broker) -> Option<Condition> {
         let known = KnownBrokers::default();
@@ -172,7 +223,8 @@ impl PresentCounts {
     /// The time of a peak or a trough is unknown, so it gets the second half of its step. If a step has
     /// both, they share that half.
     pub fn list_changes(&self, broker: &Broker, history: &[Series]) -> Vec<CountChange> {
-        let own = self.select(broker, history).filter(|series| !marks_blocked(series));
+        let own =
+            self.select(broker, history).filter(|series| series.label(SIGNAL_LABEL).is_none());
         let (extremes, sampled): (Vec<_>, Vec<_>) = own.partition(|series| is_context(series));
         let read = |point: &Point| point.value.text().parse::<u64>().ok();
         let points = sampled.iter().flat_map(|series| &series.points);
@@ -190,10 +242,15 @@ impl PresentCounts {
         changes.into_iter().map(|(at, led)| CountChange { at, led }).collect()
     }
 
-    /// Reads from the same response when a broker was blocked. Each sample stands for one step.
-    pub fn list_blocked_periods(&self, broker: &Broker, history: &[Series]) -> Vec<Window> {
+    /// Reads from the same response when a broker was hindered. Each sample stands for one step.
+    pub fn list_periods(
+        &self,
+        hindrance: Hindrance,
+        broker: &Broker,
+        history: &[Series],
+    ) -> Vec<Window> {
         let mut periods: Vec<Window> = Vec::new();
-        for series in self.select(broker, history).filter(|series| marks_blocked(series)) {
+        for series in self.select(broker, history).filter(|series| hindrance.is_marked_on(series)) {
             let Some(step_secs) = read_step_secs(series) else { continue };
             for point in &series.points {
                 let end = point.at.plus_secs(step_secs);
@@ -213,10 +270,6 @@ impl PresentCounts {
     ) -> impl Iterator<Item = &'a Series> {
         history.iter().filter(move |series| series.label(self.label) == Some(&broker.id))
     }
-}
-
-fn marks_blocked(series: &Series) -> bool {
-    series.label(SIGNAL_LABEL) == Some(BLOCKED)
 }
 
 fn read_step_secs(series: &Series) -> Option<i64> {

@@ -1,7 +1,9 @@
 //! The typed operations of the Kafka analyses, which have their own endpoints and tools.
 
 mod live;
+mod page;
 mod service;
+mod storing;
 
 use crate::analyses::Analyses;
 use crate::following::AlertFollower;

@@ -1,26 +1,30 @@
 //! Follows the leadership and the consumer groups of an ongoing Kafka incident.
 //!
 //! The incident alone decides the source, the filter and the time of a reading. A viewer chooses none of
-//! them, and therefore needs access to the source, but no stream.
+//! them, and therefore needs access to the source, but no stream. Whoever asks for a reading of
+//! [`Partitions`] that the viewer chose must check the right to query.
 
 mod faults;
+mod partitions;
 mod reading;
 mod resolution;
 
 pub(super) use faults::{awaits_cluster, has_cluster_changed};
-pub(crate) use reading::{Cluster, Content, Topic};
+pub(crate) use partitions::{Detail, Partitions};
+pub(crate) use reading::{Cluster, ClusterReading, Content, Topic};
 pub(crate) use resolution::{find_final_leadership, find_resolution};
 
 use super::{AlertFollower, is_ongoing};
 use core_services::access::drills::suits_incident;
 use core_services::queries::targets::SourceFacts;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use kafka_analysis::{consumer_groups, leadership, list_undecided_labels};
 use ledger::id::{EvidenceId, LedgerId, StreamKey};
 use ledger::model::state::State;
 use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
 use ledger::rules::shows_kafka_views;
 use reading::MAX_LEADERS_SECS;
+use std::collections::BTreeMap;
 
 /// A stream with a live source of metrics.
 #[derive(Clone)]
@@ -95,6 +99,12 @@ impl AlertFollower {
     ) -> Option<Cluster> {
         let stream = self.find_followed_stream(state, topic.analysis())?;
         Some(self.describe_cluster(ledger, state, topic, stream))
+    }
+
+    /// Starts the window later, if the source's policy does not allow all of it.
+    pub(crate) fn limit_history(&self, source: &str, window: Window) -> Window {
+        let max_secs = self.find_limits(source, &BTreeMap::new()).max_window_secs;
+        Window { start: window.end.plus_secs(-window.secs().min(max_secs)), ..window }
     }
 
     fn describe_cluster(

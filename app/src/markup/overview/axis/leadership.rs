@@ -4,6 +4,8 @@ use super::{DrawnSeries, Series};
 use crate::markup::html::html;
 use crate::markup::overview::present::draw_warning;
 use evidence::time::Window;
+use kafka::PartitionChoice;
+use leptos_router::location::Url;
 use service_types::leaders::DrawnLeaders;
 use services::Services;
 
@@ -25,10 +27,14 @@ impl Series<'_> {
         let steps = coarse.map(|coarse| format!("History {}", coarse.describe()));
         let notes: Vec<String> =
             leaders.population.iter().cloned().chain(steps).chain(date).collect();
+        let mut link = format!("/i/{}/leadership", self.slug);
+        if leaders.choice != PartitionChoice::Cluster {
+            link += &format!("?topics={}", Url::escape(&leaders.choice.to_string()));
+        }
         let rows = html! {
             section class="axis-leadership" aria-label=(TITLE) {
                 p class="axis-heading leaders-headline" data-alarming[is_alarming && !is_overtaken] {
-                    a id="axis-leadership" href={ "/i/" (self.slug) "/leadership" } { (TITLE) } " "
+                    a id="axis-leadership" href=(link) { (TITLE) } " "
                     b { (lead) } " " (rest) " " span class="meta" { (notes.join(" · ")) }
                 }
                 @for warning in leaders.problem.iter().chain(&failure) { (draw_warning(warning)) }

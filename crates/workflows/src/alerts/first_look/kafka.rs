@@ -141,9 +141,8 @@ impl FirstLook {
         match step {
             Step::Leadership => {
                 let only = choose_filter(&state, KafkaPage::Leadership);
-                let (what, topics, group) = ("overview".to_owned(), String::new(), String::new());
-                let form = LeadershipQueryForm { stream, what, topics, group, only, from, to };
-                leadership::run_queries(&source.for_analysis(leadership::NAME), &form).await
+                let form = LeadershipQueryForm::new(stream, only, from, to);
+                leadership::run_first_queries(&source.for_analysis(leadership::NAME), &form).await
             }
             Step::RefusedWrites => {
                 let filter = choose_filter(&state, KafkaPage::Leadership);

@@ -1,34 +1,37 @@
 //! Implements [`KafkaService`].
 
 use super::Kafka;
-use crate::following::QUERY_TIMEOUT;
-use crate::following::kafka::{Cluster, Content, Topic, find_final_leadership, find_onset};
-use analysis::framework::selection::query_of;
+use crate::following::is_ongoing;
+use crate::following::kafka::{Cluster, Topic, find_final_leadership, find_onset};
+use analysis::framework::registry::{Lookup, Source};
 use async_trait::async_trait;
 use core_services::parsing::{hold_memory, require_reads};
 use core_services::requests::actors::signed_in;
 use core_services::requests::ids;
-use core_services::requests::refusal::refuse;
+use evidence::reading::Table;
 use evidence::time::{Micros, Window};
 use kafka_analysis::{consumer_groups, leadership};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
-use service_types::analyses::{Params, QueryRequest};
+use service_types::analyses::Params;
 use service_types::consumer_groups::{
     ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery,
 };
 use service_types::error::ApiError;
 use service_types::kafka_readings::{
-    FollowedPage, PageReading, ReadingTime, ShownReading, StoredReading,
+    FollowedPage, PageReading, PartitionNames, ReadingTime, ShownReading, StoredReading,
 };
 use service_types::leaders::{DrawnLeaders, Leaders};
 use service_types::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapQueryForm, QueueMapSubmission,
     RunStarted,
 };
+use services::KafkaService;
 use services::caller::Session;
-use services::{AnalysisService, KafkaService};
+
+/// Completion offers the names of this long a time: the last of an ongoing incident, or else its first.
+const COMPLETION_SECS: i64 = 3_600;
 
 #[async_trait]
 impl KafkaService for Kafka {
@@ -121,14 +124,12 @@ impl KafkaService for Kafka {
         if at.is_none()
             && let Some(cluster) = self.follower.find_cluster(&ledger, state, Topic::Leaders)
         {
-            let reading =
-                self.follower.read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
-            if let Some(Content::Leaders(mut leaders)) = reading.content {
-                leaders.is_live = reading.problem.is_none();
-                leaders.problem = reading.problem;
+            let viewer = &signed_in(session)?.actor.id;
+            let counts = Box::pin(self.count_default(viewer, state, &cluster)).await?;
+            if let Some(leaders) = counts.to_leaders(None, self.clock.now()) {
                 return Ok(Some(leaders));
             }
-            problem = reading.problem.filter(|_| !reading.lacks_metrics);
+            problem = counts.reading.problem.filter(|_| !counts.reading.lacks_metrics);
         }
         let mut stored =
             leadership::load_stored_leaders(&self.analyzer.open_context(&ledger, state)).await?;
@@ -151,7 +152,7 @@ impl KafkaService for Kafka {
     ) -> DrawnLeaders {
         let chart = leadership::chart_leaders(leaders);
         // The headline tells of the whole history, however little of it the axis shows.
-        let headline = chart.headline();
+        let headline = leadership::write_headline(leaders, &chart);
         let lanes = chart.lay_out_on_axis(window, max_rows);
         let drawing = self.renderer.draw_lanes(&lanes).await;
         DrawnLeaders {
@@ -169,66 +170,107 @@ impl KafkaService for Kafka {
         session: &Session,
         slug: &Slug,
         analysis: &str,
-        moment: ReadingTime,
+        params: &Params,
     ) -> Result<Option<FollowedPage>, ApiError> {
         let (ledger, state) = self.access.authorize_incident(session, slug).await?;
         let cluster = Topic::find(analysis)
             .and_then(|topic| self.follower.find_cluster(&ledger, &state, topic));
         let Some(cluster) = cluster else { return Ok(None) };
+        let moment = ReadingTime::choose(params);
         let mut page = match moment {
             ReadingTime::Stored => FollowedPage::default(),
-            _ => self.read_kafka_page(session, &state, cluster.clone()).await?,
+            _ => self.read_kafka_page(session, &state, &cluster, params).await?,
         };
         // If no time stands out, the page shows the worst moment of the stored evidence.
         if moment == ReadingTime::Worst
-            && let Some(PageReading { worst_at: at @ Some(_), .. }) = page.reading.take()
+            && let Some(PageReading { worst_at: at @ Some(_), choice, .. }) = page.reading.take()
         {
-            page = self.read_kafka_page(session, &state, Cluster { at, ..cluster }).await?;
+            let mut params = params.clone();
+            params.0.insert("topics".to_owned(), choice.to_string());
+            page =
+                self.read_kafka_page(session, &state, &Cluster { at, ..cluster }, &params).await?;
         }
         page.moment = moment;
         page.checked_at = self.clock.now();
         Ok(Some(page))
     }
 
-    /// A reading keeps no response, so the page's own queries ask for its time again. The draft is then
-    /// written from the evidence that it cites.
+    async fn tabulate_live_partitions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        params: &Params,
+    ) -> Result<Table, ApiError> {
+        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
+        let cluster = self.follower.find_cluster(&ledger, &state, Topic::Leaders);
+        let mut cluster = cluster.ok_or(ApiError::Missing)?;
+        if ReadingTime::choose(params) == ReadingTime::Worst {
+            let present = self.read_kafka_page(session, &state, &cluster, params).await?;
+            cluster.at = present.reading.and_then(|reading| reading.worst_at);
+        }
+        self.tabulate_live(session, &state, &cluster, params).await
+    }
+
+    async fn fetch_partitions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: LeadershipQueryForm,
+    ) -> Result<EvidenceId, ApiError> {
+        let (ledger, _) = self.access.authorize_incident(session, slug).await?;
+        let started = KafkaService::take_leadership(self, session, slug, command_id, form).await?;
+        Ok(self.await_run(&ledger, started, "could not fetch the partitions").await?.main)
+    }
+
+    async fn list_partition_choices(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<PartitionNames, ApiError> {
+        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
+        let (caller, command_id) = (&session.caller()?, ids::command());
+        let (now, matchers) = (self.clock.now(), Topic::Leaders.choose_filter(&state));
+        let end = if is_ongoing(&state) {
+            now
+        } else {
+            find_onset(&state).plus_secs(COMPLETION_SECS).min(now)
+        };
+        let lookup = Lookup {
+            matchers: &matchers,
+            window: Window { start: end.plus_secs(-COMPLETION_SECS), end },
+        };
+        let followed =
+            self.follower.find_followed_stream(&state, leadership::NAME).map(|stream| stream.key);
+        for stream in state
+            .streams
+            .iter()
+            .filter(|stream| followed.as_ref().is_none_or(|key| *key == stream.key))
+        {
+            if let Ok(source) =
+                self.queries.open_source(caller, (&ledger, &state), &command_id, &stream.key).await
+                && source.has_metrics()
+                && let Ok(mut names) = leadership::list_partition_names(&source, lookup).await
+                && !names.topics.is_empty()
+            {
+                let safe_names = self.follower.results.load_safe_names(&ledger, &state).await?;
+                for listed in [&mut names.topics, &mut names.groups] {
+                    listed.retain(|name| safe_names.allows("", name));
+                }
+                return Ok(names);
+            }
+        }
+        Ok(PartitionNames::default())
+    }
+
     async fn store_reading(
         &self,
         session: &Session,
         slug: &Slug,
         command_id: &CommandId,
-        ShownReading { analysis, stream, at }: ShownReading,
+        reading: ShownReading,
     ) -> Result<StoredReading, ApiError> {
-        let (ledger, state) = self.access.authorize_incident(session, slug).await?;
-        let topic = Topic::find(&analysis).ok_or(ApiError::Missing)?;
-        let from = match topic {
-            Topic::Leaders => String::new(),
-            Topic::Groups => topic.find_start(find_onset(&state), at).rfc3339(),
-        };
-        let (to, matchers) = (at.rfc3339(), topic.choose_filter(&state));
-        let request = QueryRequest { stream, from, to, matchers, options: Params::default() };
-        let mut runs = self
-            .analyses
-            .run_analysis_queries(session, slug, command_id, &analysis, request)
-            .await?;
-        let main = match runs.pop().ok_or(ApiError::Missing)? {
-            RunStarted::InLine { evidence, .. } => evidence,
-            RunStarted::NotSent { reason, .. } => {
-                return Err(refuse("could not store the reading", reason.what, &reason.todo));
-            }
-        };
-        let has_ended =
-            |state: &State| list_run(state, main).iter().all(|id| !state.is_pending(*id));
-        let state = self
-            .incidents
-            .wait_until(&ledger, &has_ended, self.tasks.deadline(QUERY_TIMEOUT))
-            .await?;
-        let params = Params([("of".to_owned(), main.to_string())].into());
-        let drafts = self.analyses.analyze(session, slug, &state, &analysis, &params).await?.drafts;
-        let mut cites = list_run(&state, main);
-        cites.retain(|id| state.evidence.get(id).is_some_and(|record| query_of(record).is_some()));
-        let draft = drafts.into_iter().find(|draft| cites.contains(&draft.evidence));
-        Ok(StoredReading { main, cites, draft: draft.map(|draft| draft.text) })
+        Box::pin(self.store_shown(session, slug, command_id, reading)).await
     }
 
     async fn find_kafka_stream(
@@ -248,12 +290,4 @@ impl KafkaService for Kafka {
         }
         Ok(None)
     }
-}
-
-/// The queries that an analysis queued together with `last`, newest first.
-fn list_run(state: &State, last: EvidenceId) -> Vec<EvidenceId> {
-    let find_first = |id: EvidenceId| state.find_analysis_run(id).map_or(id, |run| run.first);
-    let first = find_first(last);
-    let recent = state.evidence.keys().rev().copied().take_while(|id| *id >= first);
-    recent.filter(|id| find_first(*id) == first).collect()
 }

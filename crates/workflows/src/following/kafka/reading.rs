@@ -1,6 +1,7 @@
 //! Takes one reading of a Kafka cluster, with at most two queries: a snapshot and a history.
 
 use super::MetricStream;
+use super::partitions::DatedCensus;
 use crate::following::AlertFollower;
 use crate::following::history::BASELINE_SECS;
 use crate::following::subject::{INTERVAL_SECS, MAX_AGE_SECS, Reading, Subject};
@@ -11,7 +12,8 @@ use core_services::results::redacted::SafeNames;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use kafka::{Distribution, PresentQueries, add_earlier_brokers};
+use kafka::placement::Placement;
+use kafka::{Distribution, PresentCounts, PresentQueries, add_earlier_brokers};
 use kafka_analysis::consumer_groups::LiveQueries;
 use kafka_analysis::leadership::{continue_leaders, start_leaders};
 use kafka_analysis::{METRIC_PATTERN, NAME_LOOK_BACK_SECS};
@@ -31,7 +33,7 @@ pub(super) const MAX_LEADERS_SECS: i64 = 7 * 86_400;
 /// The history of lag reads a series for each partition of each group, at every reading.
 const MAX_GROUPS_SECS: i64 = 3_600;
 /// As for the stored histories of these pages.
-const MAX_POINTS: u32 = 250;
+pub(super) const MAX_POINTS: u32 = 250;
 /// After a reading of one query, the next may come sooner. With a poll every five seconds, a change then
 /// shows within 15.
 const SNAPSHOT_INTERVAL_SECS: i64 = 10;
@@ -41,6 +43,8 @@ const LOOKUP_INTERVAL_SECS: i64 = 120;
 const MAX_SPANS: usize = 500;
 /// Prometheus repeats a sample for five minutes. This is over twice the longest usual scrape interval.
 const MAX_SAMPLE_AGE_SECS: u64 = 150;
+pub(super) const WITHHELD: &str =
+    "Live figures are withheld, because a name may contain redacted text.";
 
 #[derive(Clone, Copy, Hash)]
 pub(crate) enum Topic {
@@ -77,9 +81,12 @@ pub(crate) struct Cluster {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct ClusterReading {
     read_at: Micros,
-    fresh_secs: i64,
+    pub(super) fresh_secs: i64,
     /// The metrics that the queries use. Empty until they have been found.
-    names: Vec<String>,
+    pub(super) names: Vec<String>,
+    /// Only readings of kafka_exporter have one.
+    #[serde(default)]
+    pub(super) census: Option<DatedCensus>,
     pub lacks_metrics: bool,
     pub problem: Option<String>,
     /// From the last reading that succeeded.
@@ -88,11 +95,24 @@ pub(crate) struct ClusterReading {
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Content {
-    Leaders(Leaders),
-    Groups(PageReading),
+    Leaders(Box<Leaders>),
+    Groups(Box<PageReading>),
+    Placement(Box<Placement>),
+    /// There are too many partitions to read their placement unasked.
+    LargePlacement,
 }
 
 impl ClusterReading {
+    /// The counts of the last reading that succeeded, marked with the problem of a later one.
+    pub fn to_leaders(&self, now: Micros) -> Option<Leaders> {
+        let Some(Content::Leaders(leaders)) = &self.content else { return None };
+        Some(Leaders {
+            is_live: self.problem.is_none() && is_recent(self.read_at, MAX_AGE_SECS, now),
+            problem: self.problem.clone(),
+            ..Leaders::clone(leaders)
+        })
+    }
+
     /// Whether the source lacked the metrics so recently that it need not be asked again.
     pub(super) fn awaits_lookup(&self, now: Micros) -> bool {
         self.lacks_metrics && is_recent(self.read_at, self.fresh_secs, now)
@@ -135,11 +155,8 @@ impl Subject for Cluster {
         previous: ClusterReading,
     ) -> Result<ClusterReading, ApiError> {
         let mut attempt = Attempt::begin(follower, self, who, previous).await?;
-        match attempt.read_content().await {
-            Ok(content) => attempt.reading.content = Some(content),
-            Err(problem) => attempt.reading.problem = Some(problem),
-        }
-        Ok(attempt.reading)
+        let content = attempt.read_content().await;
+        Ok(attempt.finish(content))
     }
 }
 
@@ -147,17 +164,24 @@ impl Subject for Cluster {
 pub(super) struct Attempt<'a> {
     pub follower: &'a AlertFollower,
     pub cluster: &'a Cluster,
-    safe_names: SafeNames,
-    reader: Reader<'a>,
-    at: Micros,
+    pub safe_names: SafeNames,
+    pub reader: Reader<'a>,
+    pub at: Micros,
     pub reading: ClusterReading,
     has_several_clusters: bool,
 }
 
 /// The sample times of a history.
-struct Steps {
-    window: Window,
-    secs: u32,
+pub(super) struct Steps {
+    pub window: Window,
+    pub secs: u32,
+}
+
+impl Steps {
+    pub fn find_coarse_history(&self) -> Option<CoarseHistory> {
+        (self.secs > PresentQueries::MAX_EXACT_STEP_SECS)
+            .then_some(CoarseHistory { until: self.window.end, step_secs: self.secs })
+    }
 }
 
 impl<'a> Attempt<'a> {
@@ -193,6 +217,14 @@ impl<'a> Attempt<'a> {
         })
     }
 
+    pub fn finish(mut self, content: Result<Content, String>) -> ClusterReading {
+        match content {
+            Ok(content) => self.reading.content = Some(content),
+            Err(problem) => self.reading.problem = Some(problem),
+        }
+        self.reading
+    }
+
     /// Whether the source has the metrics, and they have not turned out to be those of several clusters.
     pub(crate) fn follows_one_cluster(&self) -> bool {
         !self.reading.names.is_empty() && !self.has_several_clusters
@@ -203,7 +235,7 @@ impl<'a> Attempt<'a> {
         self.reading.names.is_empty() && !self.reading.lacks_metrics
     }
 
-    async fn find_names(&mut self) -> Result<(), String> {
+    pub async fn find_names(&mut self) -> Result<(), String> {
         if self.cluster.redaction_count > 0 && has_redaction_mark(&self.cluster.matchers) {
             return Err(self.describe_failure("a part of the label filter was redacted"));
         }
@@ -216,8 +248,8 @@ impl<'a> Attempt<'a> {
     async fn read_content(&mut self) -> Result<Content, String> {
         self.find_names().await?;
         match self.cluster.topic {
-            Topic::Leaders => self.read_leaders().await.map(Content::Leaders),
-            Topic::Groups => self.read_groups().await.map(Content::Groups),
+            Topic::Leaders => self.read_leaders().await.map(Box::new).map(Content::Leaders),
+            Topic::Groups => self.read_groups().await.map(Box::new).map(Content::Groups),
         }
     }
 
@@ -225,7 +257,7 @@ impl<'a> Attempt<'a> {
         let places = self.follower.sources.roles(self.reader.source).places;
         let queries =
             PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
-        queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))
+        queries.ok_or_else(|| self.note_lack("recent leader counts from the brokers"))
     }
 
     fn expect_earlier_brokers(&self, mut text: String) -> String {
@@ -264,37 +296,43 @@ impl<'a> Attempt<'a> {
         self.check_one_cluster(&snapshot, PresentQueries::is_count)?;
         let counts =
             queries.read_snapshot(snapshot).ok_or("No broker reports its leader count.")?;
+        if let Some(leaders) = self.continue_counts(&counts, MAX_AGE_SECS)? {
+            self.reading.fresh_secs = SNAPSHOT_INTERVAL_SECS;
+            return Ok(leaders);
+        }
+        let steps = self.plan_steps(MAX_POINTS)?;
+        let text = queries.write_history(&counts, steps.window.start, steps.secs);
+        let history = self.send_history(text, &steps).await?;
+        let coarse_history = steps.find_coarse_history();
+        Ok(Leaders { coarse_history, ..start_leaders(&counts, &history, self.at) })
+    }
+
+    /// Adds the counts to those of the last reading. `None` if the history must be read, as it must after a
+    /// pause of more than `max_pause_secs`.
+    pub fn continue_counts(
+        &self,
+        counts: &PresentCounts,
+        max_pause_secs: i64,
+    ) -> Result<Option<Leaders>, String> {
         let ages =
             counts.distribution.coverage().samples.values().filter_map(|samples| samples.age_secs);
         if let Some(secs) = ages.min().filter(|secs| *secs > MAX_SAMPLE_AGE_SECS) {
             return Err(format!("The newest leader count is {secs} s old."));
         }
-        if let Some(Content::Leaders(previous)) = &self.reading.content
-            && is_recent(previous.at, MAX_AGE_SECS, self.at)
-            && previous
-                .brokers
-                .iter()
-                .all(|broker| broker.spans.len() + broker.blocked.len() < MAX_SPANS)
-        {
-            self.reading.fresh_secs = SNAPSHOT_INTERVAL_SECS;
-            return Ok(continue_leaders(&counts, previous, self.at));
-        }
-        let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
-        let spec =
-            QuerySpec::promql_range(queries.write_history(&counts, window.start, secs), secs);
-        let history = self.send(Query { ask: spec, window }).await?;
-        let mut leaders = start_leaders(&counts, &history, self.at);
-        leaders.coarse_history = (secs > PresentQueries::MAX_EXACT_STEP_SECS)
-            .then_some(CoarseHistory { until: window.end, step_secs: secs });
-        Ok(leaders)
+        let Some(Content::Leaders(previous)) = &self.reading.content else { return Ok(None) };
+        let can_continue = is_recent(previous.at, max_pause_secs, self.at)
+            && previous.brokers.iter().all(|broker| {
+                broker.spans.len() + broker.blocked.len() + broker.throttled.len() < MAX_SPANS
+            });
+        Ok(can_continue.then(|| continue_leaders(counts, previous, self.at)))
     }
 
     async fn read_groups(&mut self) -> Result<PageReading, String> {
         let queries = LiveQueries::new(&self.reading.names, &self.cluster.matchers);
-        let queries = queries.ok_or_else(|| self.note_lack("consumer lag"))?;
+        let queries = queries.ok_or_else(|| self.note_lack("recent consumer lag"))?;
         let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
         self.check_one_cluster(&snapshot, |_| true)?;
-        let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
+        let Steps { window, secs } = self.plan_steps(MAX_POINTS)?;
         let query = Query { ask: QuerySpec::promql_range(queries.write_history(), secs), window };
         let (history, onset) = (self.send(query.clone()).await?, self.cluster.onset);
         let draw = move || queries.draw_reading(&snapshot, &query, history, onset);
@@ -312,27 +350,34 @@ impl<'a> Attempt<'a> {
         names.await.map_err(|reason| self.describe_failure(&reason.what))
     }
 
-    fn note_lack(&mut self, metrics: &str) -> String {
+    pub fn note_lack(&mut self, what: &str) -> String {
         self.reading.names.clear();
         self.reading.lacks_metrics = true;
         self.reading.fresh_secs = LOOKUP_INTERVAL_SECS;
-        format!("{} has no recent {metrics}.", self.reader.source)
+        format!("{} has no {what}.", self.reader.source)
     }
 
     /// Also forgets the names that the query does not use, since every poll loads the reading.
     async fn send_snapshot(&mut self, text: String) -> Result<Vec<Series>, String> {
         self.reading.names.retain(|name| text.contains(name));
+        self.send_instant(text).await
+    }
+
+    pub async fn send_instant(&self, text: String) -> Result<Vec<Series>, String> {
         let window = Window { start: self.at, end: self.at };
         self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
     }
 
-    async fn send(&self, query: Query) -> Result<Vec<Series>, String> {
+    pub async fn send_history(&self, text: String, steps: &Steps) -> Result<Vec<Series>, String> {
+        self.send(Query { ask: QuerySpec::promql_range(text, steps.secs), window: steps.window })
+            .await
+    }
+
+    pub async fn send(&self, query: Query) -> Result<Vec<Series>, String> {
         let series = self.follower.queries.peek_series(self.reader, query.clone()).await;
         let series = series.map_err(|why| self.describe_failure(&why))?;
         if !self.safe_names.allows_series(query.ask.text(), &series) {
-            return Err(
-                "Live figures are withheld, because a name may contain redacted text.".to_owned()
-            );
+            return Err(WITHHELD.to_owned());
         }
         Ok(series)
     }
@@ -341,18 +386,22 @@ impl<'a> Attempt<'a> {
         format!("{} could not be read: {why}.", self.reader.source)
     }
 
-    /// Whole steps within the source's limits, so that readings at different times have the same samples.
-    fn plan_steps(&self) -> Result<Steps, ApiError> {
-        let max_points =
-            self.follower.catalog.find_source(self.reader.source)?.max_points.clamp(3, MAX_POINTS);
-        let source = self.follower.sources.find(self.reader.source).ok_or(ApiError::Missing)?;
-        let allowed = source
-            .config()
-            .policy
-            .max_window_hours
-            .map_or(i64::MAX, |hours| i64::from(hours) * 3_600);
+    pub fn find_max_points(&self) -> Result<u32, String> {
+        let described = self.follower.catalog.find_source(self.reader.source);
+        Ok(described.map_err(|error| error.to_string())?.max_points)
+    }
+
+    /// The time that a history up to this reading may cover.
+    pub fn find_history(&self) -> Window {
         let start = self.cluster.topic.find_start(self.cluster.onset, self.at);
-        let length = allowed.min(self.at.secs() - start.secs());
+        let window = Window { start: Micros::from_secs(start.secs()), end: self.at };
+        self.follower.limit_history(self.reader.source, window)
+    }
+
+    /// Whole steps within the source's limits, so that readings at different times have the same samples.
+    pub fn plan_steps(&self, max_points: u32) -> Result<Steps, String> {
+        let max_points = self.find_max_points()?.min(max_points).max(3);
+        let length = self.find_history().secs();
         let step = INTERVAL_SECS * (length / (INTERVAL_SECS * i64::from(max_points - 1)) + 1);
         // After a long step, whatever happened since would be left out.
         let is_long = step > i64::from(PresentQueries::MAX_EXACT_STEP_SECS);
@@ -363,7 +412,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// Two clusters must not be counted as one.
-    fn check_one_cluster(
+    pub fn check_one_cluster(
         &self,
         series: &[Series],
         counts: fn(&Series) -> bool,

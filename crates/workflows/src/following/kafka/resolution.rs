@@ -54,15 +54,8 @@ impl AlertFollower {
         let [from, to] = [start, resolution.at].map(|at| {
             delegation.map_or(at, |delegated| at.clamp(delegated.start, delegated.end)).rfc3339()
         });
-        let form = LeadershipQueryForm {
-            stream: stream.key,
-            what: "overview".to_owned(),
-            topics: String::new(),
-            group: String::new(),
-            only: Topic::Leaders.choose_filter(&state),
-            from,
-            to,
-        };
+        let form =
+            LeadershipQueryForm::new(stream.key, Topic::Leaders.choose_filter(&state), from, to);
         // With the same ID, a second attempt on a busy source does not repeat the queued queries.
         let command_id = CommandId(format!("leadership-{ledger}-{}", resolution.seq));
         self.query_leadership((ledger, &state), &command_id, &form).await
@@ -97,7 +90,7 @@ impl AlertFollower {
     ) -> Result<(), ApiError> {
         let caller = system_caller();
         let source = self.queries.open_source(&caller, incident, command_id, &form.stream).await?;
-        match leadership::run_queries(&source.for_analysis(leadership::NAME), form).await? {
+        match leadership::run_first_queries(&source.for_analysis(leadership::NAME), form).await? {
             RunStarted::InLine { .. } => Ok(()),
             RunStarted::NotSent { reason, .. } => {
                 Err(refuse("could not store leadership", reason.what, &reason.todo))
