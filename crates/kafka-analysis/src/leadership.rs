@@ -3,6 +3,7 @@
 mod analysis;
 pub(super) mod answer;
 mod cards;
+mod choices;
 mod disagreement;
 mod display;
 mod dumps;
@@ -15,6 +16,7 @@ mod leaders;
 mod live;
 mod marks;
 mod model;
+mod partitions;
 mod populations;
 mod proof;
 mod queries;
@@ -32,22 +34,24 @@ mod worst_time;
 
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
+use self::fallback::Selection;
 use self::kinds::{
-    counts_leaderless, counts_missing_followers, is_scrape_health, is_signal, is_text, shows_stalls,
+    counts_leaderless, counts_missing_followers, is_scrape_health, is_text, shows_stalls,
 };
-pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
-pub use self::live::draw_page_reading;
-pub use self::model::chart_leaders;
+pub use self::leaders::{
+    continue_leaders, join_cluster, load_stored_leaders, rewind_leaders, start_leaders,
+};
+pub use self::live::{draw_page_reading, list_partition_names, place_counts};
+pub use self::model::{chart_leaders, write_headline};
+pub use self::partitions::annotate_file;
 pub use self::proof::load_document_figure;
-pub use self::queries::{is_available, run_queries};
+pub use self::queries::{is_available, run_first_queries, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
 pub use self::views::{View, build_page, load_view};
 use crate::clusters::find_other_clusters;
 use ::analysis::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use ::analysis::framework::selection::{
-    captured_at, format_label, is_broker_info, query_of, series_of, step_of,
-};
+use ::analysis::framework::selection::{captured_at, format_label, query_of, series_of, step_of};
 use ::views::proof::Proof;
 use async_trait::async_trait;
 use evidence::query::Query;
@@ -56,8 +60,8 @@ use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};
 use evidence::values::number::Number;
 use kafka::{
-    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest,
-    origin_of, stalls, worst_per_broker,
+    Conditions, KnownBrokers, Leadership, Listing, Missing, PartitionChoice, Row, Signal, Stall,
+    join, largest, origin_of, stalls, worst_per_broker,
 };
 use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId};
@@ -67,7 +71,7 @@ use service_types::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRe
 use service_types::charts::ChartCard;
 use service_types::error::ApiError;
 use service_types::records::{
-    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted,
+    Choice, LeadershipPage, LeadershipParams, LeadershipSection, RunStarted,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -81,8 +85,6 @@ const MAX_SIGNALS_TRIED: usize = 8;
 /// Readings this close together count as simultaneous: numbers of different times are not
 /// compared.
 const CLOSE_SECS: i64 = 300;
-/// The fewest timestamps that make a history.
-const MIN_HISTORY_SAMPLES: usize = 3;
 /// Tables are truncated on the page, but not in CSV downloads.
 const MAX_ROWS: usize = 100;
 
@@ -93,6 +95,7 @@ impl Analysis for LeadershipAnalysis {
     fn describe(&self) -> Descriptor {
         Descriptor::new(NAME, "Leadership", "How many partitions each broker leads.")
             .option("topics", "Topics (regex)")
+            .option("group", "`leadership`: a consumer group.")
             .unlisted()
     }
 
@@ -101,10 +104,7 @@ impl Analysis for LeadershipAnalysis {
         source: &dyn Source,
         request: QueryRequest,
     ) -> Result<Vec<RunStarted>, ApiError> {
-        let QueryRequest { stream, from, to, matchers: only, options } = request;
-        let (what, topics, group) = ("overview".to_owned(), options.get("topics"), String::new());
-        let form = LeadershipQueryForm { stream, what, topics, group, only, from, to };
-        Ok(vec![run_queries(source, &form).await?])
+        Ok(vec![queries::run_requested_queries(source, request).await?])
     }
 
     async fn analyze(
@@ -112,26 +112,10 @@ impl Analysis for LeadershipAnalysis {
         context: &dyn Context,
         params: &Params,
     ) -> Result<AnalysisResult, ApiError> {
-        let display::BuiltDisplay { display: screen, passed_over, counts } =
+        let display::BuiltDisplay { display, views } =
             display::build_display(context, read_params(params)).await?;
-        let mut result = with_details(&screen)?;
-        // A live reading is recorded with the first draft, and its page shows no ranking.
-        result.drafts.extend(counts);
-        // Stored findings may be drafted from the page that was passed over, and must still trace.
-        let pages = || std::iter::once(&screen.dashboard.page).chain(&passed_over);
-        for section in pages().flat_map(|page| &page.sheets) {
-            if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
-                let claim = Draft::new(claim, *evidence, None);
-                if !result.drafts.contains(&claim) {
-                    result.drafts.push(claim);
-                }
-                // Stored findings may quote the caption's ranking, even of three brokers.
-                result.drafts.push(Draft::new(&section.said, *evidence, None));
-            }
-        }
-        for page in std::iter::once(&screen.dashboard.page).chain(&passed_over) {
-            result.drafts.extend(stored_wording::list_drafts(context, page).await);
-        }
+        let mut result = with_details(&display)?;
+        result.drafts = views.iter().flat_map(|view| list_drafts(view)).collect();
         Ok(result)
     }
 
@@ -161,6 +145,21 @@ impl Analysis for LeadershipAnalysis {
     }
 }
 
+/// The first is about the counts, because a live reading is recorded with it and shows no ranking.
+fn list_drafts(View { analysis, sections, placement, .. }: &View) -> Vec<Draft> {
+    let counts = headline::draft_counts(analysis, &placement.display.sentence);
+    let mut texts: Vec<String> = counts.into_iter().collect();
+    if let Some(ranking) = sections.first() {
+        // Stored findings may quote the caption's ranking, even of three brokers.
+        texts.extend(ranking.claim.iter().chain([&ranking.said]).cloned());
+    }
+    // A finding may have been drafted before the placement was fetched.
+    texts.extend(placement.evidence.and_then(|_| headline::draft_finding(analysis, "")));
+    texts.dedup();
+    let drafts = texts.into_iter().map(|text| Draft::new(text, analysis.snapshot.id, None));
+    drafts.chain(stored_wording::list_drafts(analysis)).collect()
+}
+
 fn is_listing(text: &[u8]) -> bool {
     str::from_utf8(text).is_ok_and(Listing::recognizes)
 }
@@ -171,13 +170,12 @@ fn read_params(params: &Params) -> LeadershipParams {
         // In a URL, `at` selects an earlier state of the whole incident.
         at: params.get("minute"),
         topics: params.get("topics"),
+        sum: params.get("sum"),
+        leader: params.get("leader"),
         signal: params.get("signal"),
-        beside: params.get("beside"),
-        names: params.get("names"),
         over: params.get("over"),
         with: params.get("with"),
         then: params.get("then"),
-        groups: params.get("groups"),
     }
 }
 
@@ -191,33 +189,35 @@ async fn page(
     let (loader, state) = (Loader::new(store), store.state());
     let readings = loader.list_readings().await;
     let submitted = params.clone();
+    let first = match PartitionChoice::parse(&params.topics) {
+        Some(choice) => loader.find_reading_of(&choice, &readings),
+        None => readings.first().copied(),
+    };
     if params.of.is_empty()
         && params.at.is_empty()
-        && let Some(end) = readings.first().and_then(|id| worst_time::find_resolved_end(state, *id))
+        && let Some(end) = first.and_then(|id| worst_time::find_resolved_end(state, id))
     {
         params.at = end.rfc3339();
     }
-    let ((view, mut sentences), input_error) = match loader.view(params, &readings, now).await {
-        Err(refused @ ApiError::Refused { .. }) => {
-            (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused))
-        }
-        view => (view?, None),
-    };
+    let (Loaded { view, notices, lack }, input_error) =
+        match loader.view(params, &readings, now).await {
+            Err(refused @ ApiError::Refused { .. }) => {
+                // The choice stays, so that no other partitions are shown in its place.
+                let topics = submitted.topics.clone();
+                let defaults = LeadershipParams { topics, ..LeadershipParams::default() };
+                match loader.view(defaults, &readings, now).await {
+                    Err(ApiError::Refused { .. }) => (Loaded::default(), Some(refused)),
+                    view => (view?, Some(refused)),
+                }
+            }
+            view => (view?, None),
+        };
     let dumps = match &view {
         Some(view) => dumps_near(store, view.analysis.snapshot.at, None).await,
         None => Vec::new(),
     };
     let dump_findings = find_dependent_findings(state, &dumps);
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
-    let list_choices = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
-        state
-            .primary_evidence_except_checks()
-            .rev()
-            .filter(|one| is_active(state, one.id) && wanted(one))
-            .map(choice)
-            .collect()
-    };
-    let (signals, names) = (list_choices(is_signal), list_choices(is_broker_info));
     let readings: Vec<Choice> =
         readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
     let truncate_table = |section: &LeadershipSection| {
@@ -246,33 +246,40 @@ async fn page(
     let stream = analysis
         .and_then(|analysis| state.evidence.get(&analysis.snapshot.id))
         .map(|record| record.stream.clone());
-    sentences.extend(analysis.into_iter().flat_map(headline::summarize));
-    let (summary, advice) = (
-        sentences.join(" "),
-        analysis.map_or_else(|| headline::advise_without_data(&sentences), headline::advise),
-    );
+    let advice = analysis.map_or_else(|| headline::advise_without_data(&notices), headline::advise);
+    let sentences = notices.into_iter().chain(lack);
+    let summary: Vec<String> =
+        sentences.chain(analysis.into_iter().flat_map(headline::summarize)).collect();
     let (params, missed) =
         analysis.map(|analysis| (analysis.params.clone(), analysis.missed)).unwrap_or_default();
-    let params = if input_error.is_some() { submitted } else { params };
+    let params = if input_error.is_some() || view.is_none() { submitted } else { params };
     Ok((
         LeadershipPage {
             ask: params,
             unread: input_error,
             missed,
-            said: summary,
+            said: summary.join(" "),
             advice,
             dumps,
             shown_by: dump_findings,
             ended_with: recovery_changes,
             readings,
-            signals,
-            names,
             sheets: sections,
             stream,
             chips,
         },
         view,
     ))
+}
+
+/// A page's content, or why it has none.
+#[derive(Default)]
+struct Loaded {
+    view: Option<View>,
+    /// About the readings that could not be shown.
+    notices: Vec<String>,
+    /// Says that nothing counts the chosen partitions.
+    lack: Option<String>,
 }
 
 /// Replica problems reported by other results from the same time.
@@ -370,32 +377,39 @@ impl<'a> Loader<'a> {
         Ok(times.parse_optional(field, text)?)
     }
 
-    /// The page's content, or `None` without leader data, and notices about readings that could not
-    /// be shown.
     async fn view(
         &self,
         params: LeadershipParams,
         readings: &[EvidenceId],
         now: Micros,
-    ) -> Result<(Option<View>, Vec<String>), ApiError> {
-        let selection = self
-            .select_reading(
-                analysis::parse_id(&params.of)?,
-                self.parse_time("minute", &params.at, now)?,
-                readings,
-            )
-            .await?;
-        let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
-        let (mut analysis, loader) = self.analyze(reading, params, readings, now).await?;
-        analysis.disagreements = loader.find_disagreements(&analysis, readings).await;
-        Ok((
-            Some(View {
-                sections: loader.build_sections(&analysis).await,
-                analysis,
-                notices: selection.notices.clone(),
-            }),
-            selection.notices,
-        ))
+    ) -> Result<Loaded, ApiError> {
+        let (choice, requested) =
+            (PartitionChoice::parse(&params.topics), analysis::parse_id(&params.of)?);
+        let at = self.parse_time("minute", &params.at, now)?;
+        let fitting = match &choice {
+            Some(choice) => self.list_readings_of(choice, readings).await,
+            None => readings.to_vec(),
+        };
+        let Selection { mut reading, notices } =
+            self.select_reading_of(choice.as_ref(), requested, at, &fitting).await?;
+        if let Some(choice) = &choice {
+            if let Some(id) = requested.filter(|id| reading.is_some() && !fitting.contains(id))
+                && self.list_readings_of(choice, &[id]).await.is_empty()
+            {
+                reading = None;
+            }
+            if reading.is_none() && notices.is_empty() {
+                let lack = Some(self.explain_lack(choice, requested, readings)?);
+                return Ok(Loaded { view: None, notices, lack });
+            }
+        }
+        let Some(reading) = reading else { return Ok(Loaded { view: None, notices, lack: None }) };
+        let (mut analysis, loader) = self.analyze(reading, params, &fitting, now).await?;
+        analysis.disagreements = loader.find_disagreements(&analysis, &fitting).await;
+        let placement = loader.load_placement(&analysis).await;
+        let sections = loader.build_sections(&analysis, &placement).await;
+        let view = View { analysis, sections, placement, notices: notices.clone() };
+        Ok(Loaded { view: Some(view), notices, lack: None })
     }
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
@@ -452,32 +466,6 @@ impl<'a> Loader<'a> {
         found
             .sort_by_key(|id| Some(*id) < newest_run || !self.state.pinned.contains(&(*id).into()));
         found
-    }
-
-    /// The reading to draw over time: the selected one if it has a history, else the first that
-    /// has.
-    async fn load_first_history(
-        &self,
-        ids: &[EvidenceId],
-        selected: LeadershipReading,
-    ) -> Option<LeadershipReading> {
-        if selected.times().len() >= MIN_HISTORY_SAMPLES {
-            return Some(selected);
-        }
-        for id in ids.iter().filter(|id| !self.other_clusters.contains(id)) {
-            let is_range_query =
-                |record: &Arc<Evidence>| record.run().is_some_and(|run| run.query.ask.is_range());
-            if !self.state.evidence.get(id).is_some_and(is_range_query) {
-                continue;
-            }
-            let reading = self.load_reading(*id).await;
-            if let Some(reading) =
-                reading.filter(|reading| reading.times().len() >= MIN_HISTORY_SAMPLES)
-            {
-                return Some(reading);
-            }
-        }
-        None
     }
 
     /// Finds evidence of scrape health during a history's window.

@@ -1,21 +1,23 @@
 //! Loads the evidence that the URL selects, and picks defaults for the rest.
 
+use super::choices::{describe_counted, find_counted};
 use super::disagreement::Disagreement;
 use super::dumps::find_dependent_findings;
 use super::history::ClusterHistory;
-use super::kinds::{is_condition_signal, is_ranking_signal};
+use super::kinds::{is_condition_signal, is_ranking_signal, shows_throttling};
 use super::marks::{Annotation, to_marker};
 use super::populations::PartitionSet;
 use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
-use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
-use analysis::framework::selection::{self, is_broker_info, query_of};
+use super::{Loader, StallEvidence, is_active, is_close, stalls_in};
+use analysis::framework::selection::{self, is_broker_info, query_of, step_of};
 use charts::Marker;
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use kafka::{KnownBrokers, Stall, Totals};
+use kafka::throttling::list_periods;
+use kafka::{Broker, KnownBrokers, PartitionChoice, Stall, Totals};
 use ledger::id::EvidenceId;
 use service_types::error::ApiError;
 use service_types::records::{LeadershipParams, MissingMinute, NOTHING};
@@ -38,17 +40,25 @@ pub(super) struct ClusterAnalysis {
     /// The ledger sequence number at the time of selection.
     seq: u64,
     pub snapshot: Snapshot,
-    /// Whether the reading names topics, so that a topic filter applies.
-    pub has_topics: bool,
+    /// The partitions that are counted. `None` if no choice describes them.
+    pub choice: Option<PartitionChoice>,
+    /// The words after "the partitions of". `None` for the whole cluster.
+    pub population: Option<String>,
+    /// Whether the chosen partitions were picked out of a reading that has more.
+    pub is_filtered: bool,
     /// What the reading counts without the topic filter.
     pub partition_set: Option<PartitionSet>,
     /// Whether there is a history of the same partitions, which a chart can show beside the snapshot.
     pub has_lanes: bool,
     pub known: KnownBrokers,
+    /// The evidence of `known`.
+    pub names: Option<EvidenceId>,
     pub ranking: Option<RankedBrokers>,
     /// The default signal, which documents rank by.
     pub default_signal: Option<EvidenceId>,
     pub comparison: Option<Snapshot>,
+    /// The reading's first complete time, if that is before the snapshot.
+    pub start: Option<Snapshot>,
     pub history: Option<ClusterHistory>,
     /// Annotations within the history's window.
     pub marks: Vec<Annotation>,
@@ -60,6 +70,7 @@ pub(super) struct ClusterAnalysis {
     pub scrapes: Option<(EvidenceId, Query, Vec<Series>)>,
     /// Broker stalls, if any evidence shows them.
     pub stalled: Option<StallEvidence>,
+    throttling: Option<Throttling>,
     /// The evidence that lists the selected consumer group's topics.
     pub group: Option<EvidenceId>,
     /// Set if the requested time is not the one shown.
@@ -75,7 +86,27 @@ pub(super) struct ClusterAnalysis {
     pub disagreements: Vec<Disagreement>,
 }
 
+/// The series of the brokers that throttled their clients.
+struct Throttling {
+    series: Vec<Series>,
+    step_secs: u32,
+}
+
 impl ClusterAnalysis {
+    /// The periods in which a broker throttled its clients.
+    pub fn list_throttled(&self, broker: &Broker) -> Vec<Window> {
+        let Some(Throttling { series, step_secs }) = &self.throttling else { return Vec::new() };
+        list_periods(series, *step_secs, broker, &self.known)
+    }
+
+    /// `Partitions`, or such as `Partitions of the topic orders`.
+    pub fn name_partitions(&self) -> String {
+        match &self.population {
+            Some(words) => format!("Partitions of {words}"),
+            None => "Partitions".to_owned(),
+        }
+    }
+
     pub fn stalls(&self) -> &[Stall] {
         self.stalled.as_ref().map_or(&[], |stalled| &stalled.stalls)
     }
@@ -89,20 +120,26 @@ impl ClusterAnalysis {
 
 impl Loader<'_> {
     /// Loads what belongs with a reading and writes the defaults into `params`. Also returns a
-    /// loader limited to the reading's cluster.
+    /// loader limited to the reading's cluster. Topics that the reading cannot count are dropped.
     pub(super) async fn analyze(
         &self,
-        reading: LeadershipReading,
+        mut reading: LeadershipReading,
         mut params: LeadershipParams,
         readings: &[EvidenceId],
         now: Micros,
     ) -> Result<(ClusterAnalysis, Self), ApiError> {
-        let (topics, group) = self.resolve_topics(&params.topics).await?;
         let asked = self.parse_time("minute", &params.at, now)?;
         let counted_at = asked.or(reading.window().map(|window| window.end)).unwrap_or(now);
         let partition_set = PartitionSet::take(self.state, &reading, counted_at);
-        let reading = reading.filter_topics(&topics);
-        let has_topics = reading.has_topics();
+        let choice = match PartitionChoice::parse(&params.topics) {
+            Some(wanted) if self.narrow(&mut reading, &wanted).await => Some(wanted),
+            _ => {
+                params.topics.clear();
+                find_counted(self.state, reading.id)
+            }
+        };
+        let is_filtered = reading.kept.is_some();
+        let group = reading.kept.as_ref().and_then(Topics::find_evidence);
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
         let loader = self.limit_to_cluster(reading.id);
         let (reading, worst) = match asked {
@@ -118,12 +155,8 @@ impl Loader<'_> {
         let missed = asked
             .filter(|asked| !is_close(*asked, at))
             .map(|asked| self.explain_missing_time(reading.id, (asked, at), readings));
-        let mut remarks = self.list_caveats(&reading, params.topics.trim(), group);
-        let names = match self.parse_choice(&params.names)? {
-            EvidenceChoice::Default => loader.list_closest(at, is_broker_info).first().copied(),
-            EvidenceChoice::Disabled => None,
-            EvidenceChoice::Explicit(id) => Some(id),
-        };
+        let mut remarks = self.list_caveats(&reading, group);
+        let names = loader.list_closest(at, is_broker_info).first().copied();
         let known = match names {
             Some(id) => self
                 .load_series(id)
@@ -132,17 +165,15 @@ impl Loader<'_> {
                 .unwrap_or_default(),
             None => KnownBrokers::default(),
         };
-        let mut snapshot = reading.snapshot(at, &known);
-        remarks.extend(loader.describe_other_partition_sets(readings, &snapshot, &topics).await);
-        let nearest_complete = reading.nearest_complete(at, &known);
-        let unmatched = snapshot.distribution.assign_groups(&params.groups);
-        if !unmatched.is_empty() {
-            remarks.push(format!(
-                "No broker is called {}: its rack or node is left out.",
-                unmatched.join(", ")
-            ));
+        let snapshot = reading.snapshot(at, &known);
+        if choice == Some(PartitionChoice::Cluster) {
+            remarks.extend(loader.describe_other_partition_sets(readings, &snapshot).await);
         }
-        let Signals { default_signal, primary, signal, secondary, secondary_choice } =
+        let nearest_complete = reading.nearest_complete(at, &known);
+        let first =
+            reading.window().and_then(|window| reading.nearest_complete(window.start, &known));
+        let start = first.filter(|first| *first < at).map(|first| reading.snapshot(first, &known));
+        let Signals { default_signal, primary, signal, secondary } =
             self.load_signals(&loader, &params, at).await?;
         if let Some(id) = signal.filter(|_| primary.is_none()) {
             remarks.push(format!("{id} names no brokers, so nothing is ranked by it."));
@@ -150,34 +181,33 @@ impl Loader<'_> {
         let ranking = primary.map(|primary| {
             RankedBrokers::new(&snapshot.distribution, &known, at, primary, secondary)
         });
-        let comparison = self.load_comparison(&reading, &topics, &params, &known, now).await?;
-        snapshot.partitions = comparison.as_ref().and_then(|_| reading.partitions(at));
-        // A result can have a million samples, so reuse the selected reading if it is also the
-        // history.
+        let comparison =
+            self.load_comparison(&reading, choice.as_ref(), &params, &known, now).await?;
+        let narrowing = choice.as_ref().filter(|choice| **choice != PartitionChoice::Cluster);
         let history_reading = match self.parse_choice(&params.over)? {
-            EvidenceChoice::Default => loader.load_first_history(readings, reading).await,
             EvidenceChoice::Disabled => None,
-            EvidenceChoice::Explicit(id) if id == reading.id => Some(reading),
-            EvidenceChoice::Explicit(id) => self.load_reading(id).await,
+            EvidenceChoice::Explicit(id) if id != reading.id => {
+                self.load_narrowed(id, narrowing).await
+            }
+            // A result can have a million samples, so the selected reading is reused.
+            EvidenceChoice::Explicit(_) => Some(reading),
+            EvidenceChoice::Default if reading.has_history() => Some(reading),
+            EvidenceChoice::Default => loader.load_first_history(choice.as_ref(), readings).await,
         };
-        let history_reading = history_reading
-            .filter(|history_reading| history_reading.times().len() >= MIN_HISTORY_SAMPLES);
+        let history_reading = history_reading.filter(LeadershipReading::has_history);
         let has_lanes = history_reading.as_ref().is_some_and(|history| {
-            history.id == snapshot.id || {
-                let is_filtered_alike =
-                    matches!(topics, Topics::All) || history.has_topics() == has_topics;
+            history.id == snapshot.id || narrowing.is_some() || {
                 let both = partition_set.zip(PartitionSet::take(self.state, history, at));
-                is_filtered_alike
-                    && both.is_some_and(|(own, past)| own.counts_same(&past, self.state))
+                both.is_some_and(|(own, past)| own.counts_same(&past, self.state))
             }
         });
-        let history_reading = history_reading.map(|history| history.filter_topics(&topics));
         let around = Window {
             start: at.plus_secs(-STALL_SEARCH_SECS),
             end: at.plus_secs(STALL_SEARCH_SECS),
         };
         let window = history_reading.as_ref().and_then(LeadershipReading::window);
         let stalled = stalls_in(self.store, &loader.other_clusters, window.unwrap_or(around)).await;
+        let throttling = loader.load_throttling(at, window.unwrap_or(around)).await;
         let scrapes = match window {
             Some(window) => loader.load_scrapes(window).await,
             None => None,
@@ -204,12 +234,7 @@ impl Loader<'_> {
         params.of = snapshot.id.to_string();
         params.at = at.rfc3339();
         let history_id = history.as_ref().map(|history| history.id);
-        for (field, id) in [
-            (&mut params.signal, signal),
-            (&mut params.beside, secondary_choice),
-            (&mut params.names, names),
-            (&mut params.over, history_id),
-        ] {
+        for (field, id) in [(&mut params.signal, signal), (&mut params.over, history_id)] {
             if *field != NOTHING {
                 *field = id.map_or_else(String::new, |id| id.to_string());
             }
@@ -222,19 +247,24 @@ impl Loader<'_> {
             params,
             seq,
             snapshot,
-            has_topics,
+            population: describe_counted(choice.as_ref()),
+            choice,
+            is_filtered,
             partition_set,
             has_lanes,
             known,
+            names,
             ranking,
             default_signal,
             comparison,
+            start,
             history,
             markers: marks.iter().map(|mark| to_marker(self.state, mark)).collect(),
             marks,
             omitted_marks,
             scrapes,
             stalled,
+            throttling,
             group,
             missed,
             remarks,
@@ -244,6 +274,51 @@ impl Loader<'_> {
             disagreements: Vec::new(),
         };
         Ok((analysis, loader))
+    }
+
+    /// With a choice, `None` unless the reading counts it.
+    async fn load_narrowed(
+        &self,
+        id: EvidenceId,
+        choice: Option<&PartitionChoice>,
+    ) -> Option<LeadershipReading> {
+        let mut reading = self.load_reading(id).await?;
+        let Some(choice) = choice else { return Some(reading) };
+        self.narrow(&mut reading, choice).await.then_some(reading)
+    }
+
+    /// The first of `readings` that counts the same partitions over time.
+    async fn load_first_history(
+        &self,
+        choice: Option<&PartitionChoice>,
+        readings: &[EvidenceId],
+    ) -> Option<LeadershipReading> {
+        let choice = choice?;
+        let is_candidate = |id: &EvidenceId| {
+            !self.other_clusters.contains(id)
+                && self.state.find_run(*id).is_some_and(|run| run.query.ask.is_range())
+        };
+        let candidates: Vec<EvidenceId> = readings.iter().copied().filter(is_candidate).collect();
+        for id in self.list_readings_of(choice, &candidates).await {
+            let reading = self.load_narrowed(id, Some(choice)).await;
+            if let Some(history) = reading.filter(LeadershipReading::has_history) {
+                return Some(history);
+            }
+        }
+        None
+    }
+
+    /// The newest evidence that covers the time shown, or else the closest within the window.
+    async fn load_throttling(&self, at: Micros, window: Window) -> Option<Throttling> {
+        let covers_time = |id: &&EvidenceId| {
+            let run = self.state.find_run(**id);
+            run.is_some_and(|run| (run.query.window.start..=run.query.window.end).contains(&at))
+        };
+        let closest = self.list_closest(at, shows_throttling);
+        let id = *closest.iter().rfind(covers_time).or(closest.first())?;
+        let (query, series) = self.load_series(id).await?;
+        let step_secs = step_of(&query).filter(|_| query.window.overlaps(window))?;
+        Some(Throttling { series, step_secs })
     }
 
     /// Explains that the time shown differs from the one requested.
@@ -266,12 +341,7 @@ impl Loader<'_> {
     }
 
     /// Caveats about the partition counts.
-    fn list_caveats(
-        &self,
-        reading: &LeadershipReading,
-        topics: &str,
-        group: Option<EvidenceId>,
-    ) -> Vec<String> {
+    fn list_caveats(&self, reading: &LeadershipReading, group: Option<EvidenceId>) -> Vec<String> {
         let id = reading.id;
         let mut caveats = Vec::new();
         if !is_active(self.state, id) {
@@ -283,16 +353,8 @@ impl Loader<'_> {
                 reading.omitted
             ));
         }
-        if !topics.is_empty() && !reading.has_topics() {
-            caveats.push(format!(
-                "{id} counts all topics together. To see only some, query those topics."
-            ));
-        } else if let Some(group) = group {
-            caveats.push(format!(
-                "Only the topics that consumer {} reads, by {group}.",
-                topics.replacen(':', " ", 1)
-            ));
-        }
+        caveats
+            .extend(group.map(|group| format!("The group's topics are those that {group} names.")));
         caveats
     }
 
@@ -319,30 +381,25 @@ impl Loader<'_> {
             EvidenceChoice::Disabled => None,
             EvidenceChoice::Explicit(id) if default_signal == Some(id) => default_snapshot,
             EvidenceChoice::Explicit(id) => match self.load_signal(id, at).await {
-                // The form still holds the signal of the previously selected time.
+                // A link may still name the signal of another time.
                 Some(loaded) if !is_close(loaded.at, at) => default_snapshot.or(Some(loaded)),
                 loaded => loaded,
             },
         };
         let signal = primary.as_ref().map(|primary| primary.id).or(signal.id());
-        let secondary_choice = self.parse_choice(&params.beside)?;
-        let secondary = match secondary_choice {
-            EvidenceChoice::Default => loader.load_closest_signal(at, is_condition_signal, 1).await,
-            EvidenceChoice::Disabled => None,
-            EvidenceChoice::Explicit(id) => self.load_signal(id, at).await,
-        }
+        let secondary = loader.load_closest_signal(at, is_condition_signal, 1).await;
         // Values from another time do not apply.
-        .filter(|loaded| Some(loaded.id) != signal && is_close(loaded.at, at));
-        let secondary_choice =
-            secondary.as_ref().map(|secondary| secondary.id).or(secondary_choice.id());
-        Ok(Signals { default_signal, primary, signal, secondary, secondary_choice })
+        let secondary =
+            secondary.filter(|loaded| Some(loaded.id) != signal && is_close(loaded.at, at));
+        Ok(Signals { default_signal, primary, signal, secondary })
     }
 
     /// The snapshot to compare with, selected by time or by evidence; `None` if neither is set.
+    /// Fails if that evidence counts other partitions.
     async fn load_comparison(
         &self,
         reading: &LeadershipReading,
-        topics: &Topics,
+        choice: Option<&PartitionChoice>,
         params: &LeadershipParams,
         known: &KnownBrokers,
         now: Micros,
@@ -353,15 +410,16 @@ impl Loader<'_> {
             return Ok(None);
         }
         let snapshot = |reading: &LeadershipReading| {
-            let at = reading.resolve_time(other_time, known)?;
-            Some(Snapshot { partitions: reading.partitions(at), ..reading.snapshot(at, known) })
+            Some(reading.snapshot(reading.resolve_time(other_time, known)?, known))
         };
-        Ok(match other_id.filter(|id| *id != reading.id) {
-            Some(id) => {
-                self.load_reading(id).await.and_then(|other| snapshot(&other.filter_topics(topics)))
-            }
-            None => snapshot(reading),
-        })
+        let Some(id) = other_id.filter(|id| *id != reading.id) else {
+            return Ok(snapshot(reading));
+        };
+        let other = self.load_narrowed(id, choice).await.ok_or_else(|| {
+            let reason = format!("{id} does not count the same partitions as {}", reading.id);
+            invalid_parameter("the comparison", &reason)
+        })?;
+        Ok(snapshot(&other))
     }
 
     /// Findings based on a different set of partitions, which may validly rank the brokers
@@ -370,7 +428,6 @@ impl Loader<'_> {
         &self,
         readings: &[EvidenceId],
         snapshot: &Snapshot,
-        topics: &Topics,
     ) -> Vec<String> {
         let mut remarks = Vec::new();
         let Some(total) = snapshot.distribution.totals().map(Totals::led) else { return remarks };
@@ -379,11 +436,7 @@ impl Loader<'_> {
         let found = others
             .filter_map(|id| Some((id, *find_dependent_findings(self.state, &[*id]).first()?)));
         for (id, finding) in found.take(MAX_COMPARED_SETS) {
-            let Some(reading) =
-                self.load_reading(*id).await.map(|reading| reading.filter_topics(topics))
-            else {
-                continue;
-            };
+            let Some(reading) = self.load_reading(*id).await else { continue };
             let Some(at) = reading.nearest(snapshot.at) else { continue };
             let other_total =
                 reading.distribution(at, &KnownBrokers::default()).totals().map(Totals::led);
@@ -416,8 +469,6 @@ struct Signals {
     /// The evidence behind `primary`, or a selection that names no brokers.
     signal: Option<EvidenceId>,
     secondary: Option<SignalSnapshot>,
-    /// The evidence behind `secondary`, or a selection that could not be used.
-    secondary_choice: Option<EvidenceId>,
 }
 
 /// An optional evidence selection.

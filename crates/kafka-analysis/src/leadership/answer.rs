@@ -35,9 +35,10 @@ struct Loss<'a> {
 pub(crate) async fn list_lines(look: Look<'_>) -> Option<Vec<Line>> {
     let evidence = look.find_query(NAME, "")?;
     let reading = Loader::new(look.store).load_reading(evidence).await?;
-    let known = KnownBrokers::default();
-    let read = |at| Sample { at, distribution: reading.distribution(at, &known) };
-    let samples: Vec<Sample> = reading.times().into_iter().map(read).collect();
+    let times = reading.times();
+    let distributions = reading.distributions(&times, &KnownBrokers::default());
+    let to_sample = |(at, distribution)| Sample { at, distribution };
+    let samples: Vec<Sample> = times.into_iter().zip(distributions).map(to_sample).collect();
     let last = &samples.last().filter(|last| last.at >= look.window.start)?.distribution;
     let history = SampledLeadership { look, evidence, samples: &samples, last };
     let lines = [
@@ -101,7 +102,7 @@ impl SampledLeadership<'_> {
         let began = self.find_start(may_be_skewed);
         let are_all_up = self.brokers().iter().all(|broker| broker.out.is_none());
         (are_all_up && totals.is_skewed(led) && self.is_news(began)).then(|| {
-            let (total, even) = (totals.led(), totals.reporting_share());
+            let (total, even) = (totals.led(), totals.even_share());
             let fact = format!("Leads {led} of {total} partitions, where {even:.0} would be even");
             let subject = self.name([broker]);
             Line { began, ..self.write(Fault::Skew, subject, "leads more than its share", fact) }

@@ -41,8 +41,13 @@ pub(super) async fn build_card(
     };
     let loader = Loader::new(store);
     let readings = loader.list_readings_up_to(MAX_SEARCHED_BYTES).await;
-    let (view, notices) = loader.view(params, &readings, Micros(0)).await.unwrap_or_default();
-    let Some(view) = view else { return (None, notices.join(" ")) };
+    let mut loaded = loader.view(params.clone(), &readings, Micros(0)).await.unwrap_or_default();
+    // Earlier releases stored pins with topics that their evidence cannot count, and showed all.
+    if loaded.lack.is_some() {
+        let params = LeadershipParams { topics: String::new(), ..params };
+        loaded = loader.view(params, &readings, Micros(0)).await.unwrap_or_default();
+    }
+    let Some(view) = loaded.view else { return (None, loaded.notices.join(" ")) };
     let card =
         if is_history { view.analysis.history_card() } else { Some(view.analysis.overview_card()) };
     let Some(mut card) = card else { return (None, String::new()) };
@@ -114,9 +119,9 @@ impl ClusterAnalysis {
     }
 
     pub(super) fn add_topics(&self, title: &str) -> String {
-        match self.params.topics.trim() {
-            topics if self.has_topics && !topics.is_empty() => format!("{title} ({topics})"),
-            _ => title.to_owned(),
+        match &self.population {
+            Some(words) => format!("{title}, for {words}"),
+            None => title.to_owned(),
         }
     }
 

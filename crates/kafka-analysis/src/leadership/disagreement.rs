@@ -73,9 +73,7 @@ impl Loader<'_> {
         let provenance = |id: EvidenceId| {
             self.state.evidence.get(&id).and_then(|record| find_unfiltered_source(record))
         };
-        let Some(ours) =
-            provenance(analysis.snapshot.id).filter(|_| analysis.params.topics.trim().is_empty())
-        else {
+        let Some(ours) = provenance(analysis.snapshot.id).filter(|_| !analysis.is_filtered) else {
             return Vec::new();
         };
         let mut others: Vec<_> =

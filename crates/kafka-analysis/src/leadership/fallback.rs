@@ -11,7 +11,7 @@ use analysis::framework::registry::BlobContent;
 use evidence::query::Query;
 use evidence::reading::{Data, Outcome};
 use evidence::time::Micros;
-use kafka::{KnownBrokers, origin_of};
+use kafka::{KnownBrokers, PartitionChoice, origin_of};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use service_types::error::ApiError;
@@ -31,7 +31,18 @@ impl Loader<'_> {
         at: Option<Micros>,
         readings: &[EvidenceId],
     ) -> Result<Selection, ApiError> {
-        let failed = self.find_newer_failure(readings).await;
+        self.select_reading_of(None, requested, at, readings).await
+    }
+
+    /// With a choice, `readings` are those that count it, and other queries that failed do not matter.
+    pub(super) async fn select_reading_of(
+        &self,
+        choice: Option<&PartitionChoice>,
+        requested: Option<EvidenceId>,
+        at: Option<Micros>,
+        readings: &[EvidenceId],
+    ) -> Result<Selection, ApiError> {
+        let failed = self.find_newer_failure(choice, readings).await;
         let pinned =
             readings.first().copied().filter(|id| self.state.pinned.contains(&(*id).into()));
         let wanted = requested.or(pinned).or(failed);
@@ -73,12 +84,19 @@ impl Loader<'_> {
     }
 
     /// The newest attempt without data, if no reading came after it.
-    async fn find_newer_failure(&self, readings: &[EvidenceId]) -> Option<EvidenceId> {
+    async fn find_newer_failure(
+        &self,
+        choice: Option<&PartitionChoice>,
+        readings: &[EvidenceId],
+    ) -> Option<EvidenceId> {
         for &id in self.state.evidence.keys().rev() {
             if readings.contains(&id) {
                 break;
             }
-            if is_active(self.state, id) && self.describe_failure(id, readings).await.is_some() {
+            if is_active(self.state, id)
+                && choice.is_none_or(|choice| self.counts_exactly(id, choice))
+                && self.describe_failure(id, readings).await.is_some()
+            {
                 return Some(id);
             }
         }

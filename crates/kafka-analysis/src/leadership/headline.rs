@@ -22,6 +22,7 @@ pub(super) fn summarize(analysis: &ClusterAnalysis) -> Vec<String> {
     let chart = analysis.to_chart();
     sentences.extend(describe_coverage(&analysis.snapshot.distribution, &chart));
     sentences.extend(chart.describe_moment());
+    sentences.extend(name_unnamed(&chart, &sentences));
     sentences.extend(
         analysis.ranking.as_ref().filter(|ranked| is_healthy(ranked)).map(|_| NO_STALL.to_owned()),
     );
@@ -31,9 +32,9 @@ pub(super) fn summarize(analysis: &ClusterAnalysis) -> Vec<String> {
 /// The lead of the chart's headline, and the lines below it.
 pub(super) fn write_banner(
     analysis: &ClusterAnalysis,
+    chart: &LeadershipChart,
     notices: &[String],
 ) -> (String, Vec<String>) {
-    let chart = analysis.to_chart();
     let headline = chart.headline();
     let (mut lead, mut results) = (headline.lead, vec![headline.rest]);
     if let Some(disagreement) = analysis.disagreements.iter().find(|one| one.is_direct()) {
@@ -43,7 +44,7 @@ pub(super) fn write_banner(
     let is_calm = analysis.ranking.as_ref().is_some_and(is_healthy);
     results.extend(is_calm.then(|| NO_STALL.to_owned()));
     results.retain(|sentence| !sentence.is_empty());
-    let mut coverage = describe_coverage(&analysis.snapshot.distribution, &chart);
+    let mut coverage = describe_coverage(&analysis.snapshot.distribution, chart);
     coverage.insert(0, format!("As of {} UTC.", chart.at.day_time()));
     let lines = [[notices, &results].concat().join(" "), coverage.join(" ")];
     (lead, lines.into_iter().filter(|line| !line.is_empty()).collect())
@@ -62,32 +63,49 @@ pub(super) fn describe_coverage(
     coverage
 }
 
-/// The order of the brokers if there are enough of them, and otherwise who leads how much.
-pub(super) fn draft_finding(analysis: &ClusterAnalysis) -> Option<String> {
+/// The order of the brokers if there are enough of them, and otherwise who leads how much. `carried`
+/// says what the partitions of the first leader carry, which needs the counts before it.
+pub(super) fn draft_finding(analysis: &ClusterAnalysis, carried: &str) -> Option<String> {
     let is_telling = |ranked: &&RankedBrokers| ranked.has_telling_order() && !is_healthy(ranked);
-    match analysis.ranking.as_ref().filter(is_telling) {
-        Some(ranked) => add_time(analysis, &ranked.sentence),
-        None => draft_counts(analysis),
+    match (analysis.ranking.as_ref().filter(is_telling), &analysis.population) {
+        (Some(ranked), None) if carried.is_empty() => add_time(analysis, &ranked.sentence),
+        (Some(ranked), _) => {
+            Some(format!("{} {}", draft_counts(analysis, carried)?, ranked.sentence))
+        }
+        (None, _) => draft_counts(analysis, carried),
     }
 }
 
-/// Who leads how much.
-pub(super) fn draft_counts(analysis: &ClusterAnalysis) -> Option<String> {
-    let chart = analysis.to_chart();
+/// Who leads how much, and what those partitions carry.
+pub(super) fn draft_counts(analysis: &ClusterAnalysis, carried: &str) -> Option<String> {
+    let mut sentences = describe_counts(analysis, &analysis.to_chart());
+    sentences.extend((!carried.is_empty()).then(|| carried.to_owned()));
+    add_time(analysis, &sentences.join(" "))
+}
+
+pub(super) fn describe_counts(analysis: &ClusterAnalysis, chart: &LeadershipChart) -> Vec<String> {
     let mut sentences = chart.describe_moment();
     if chart.even_share().is_none() {
         sentences.extend(analysis.snapshot.distribution.describe_coverage());
     }
-    add_time(analysis, &sentences.join(" "))
+    sentences.extend(name_unnamed(chart, &sentences));
+    sentences
 }
 
-fn add_time(analysis: &ClusterAnalysis, text: &str) -> Option<String> {
+/// Sentences about missing data name no partitions, so this one follows them.
+fn name_unnamed(chart: &LeadershipChart, sentences: &[String]) -> Option<String> {
+    let is_unnamed = |words: &&String| !sentences.iter().any(|sentence| sentence.contains(*words));
+    let words = chart.population.as_ref().filter(is_unnamed)?;
+    Some(format!("Only the partitions of {words} were counted."))
+}
+
+pub(super) fn add_time(analysis: &ClusterAnalysis, text: &str) -> Option<String> {
     (!text.is_empty()).then(|| format!("At {} UTC: {text}", analysis.snapshot.at.short()))
 }
 
 /// The brokers that are up and lead nothing, although there is a partition for each.
 pub(super) fn list_idle(distribution: &Distribution) -> Vec<&Broker> {
-    let has_enough = distribution.totals().is_some_and(|totals| totals.reporting_share() >= 1.0);
+    let has_enough = distribution.totals().is_some_and(|totals| totals.even_share() >= 1.0);
     let missing = distribution.list_missing();
     let brokers = distribution.counts().brokers.iter();
     brokers

@@ -30,8 +30,6 @@ pub(super) struct ClusterHistory {
     pub description: String,
     pub window: Window,
     pub brokers: Vec<BrokerHistory>,
-    /// Whether the evidence names topics, so that a set of them can be chosen.
-    pub has_topics: bool,
     /// The intervals in which many partitions changed their leader.
     pub shifts: Vec<Window>,
     /// Parts of the queried window without data for any broker.
@@ -43,16 +41,13 @@ pub(super) struct ClusterHistory {
 impl ClusterHistory {
     pub fn new(reading: &LeadershipReading, known: &KnownBrokers, stalls: &[Stall]) -> Self {
         let times = reading.times();
-        let distributions: Vec<Distribution> =
-            times.iter().map(|at| reading.distribution(*at, known)).collect();
-        // Every distribution lists every broker.
+        let distributions = reading.distributions(&times, known);
+        // Every distribution lists the same brokers in the same order.
         let all = distributions.first().map_or(&[][..], |first| &first.counts().brokers);
         let missing: Vec<_> = distributions.iter().map(Distribution::list_missing).collect();
-        let build_history = |broker: &Broker| {
-            let readings: Vec<Option<&Broker>> = distributions
-                .iter()
-                .map(|one| one.counts().brokers.iter().find(|other| other.id == broker.id))
-                .collect();
+        let build_history = |(position, broker): (usize, &Broker)| {
+            let readings: Vec<Option<&Broker>> =
+                distributions.iter().map(|one| one.counts().brokers.get(position)).collect();
             let led: Vec<Option<u64>> = readings.iter().map(|one| (*one)?.led).collect();
             let is_sampled = |one: &&Broker| {
                 one.out != Some(Unavailability::DidNotReport) || has_inferred_zero(one)
@@ -81,18 +76,16 @@ impl ClusterHistory {
                 led,
             }
         };
-        let brokers: Vec<BrokerHistory> = all.iter().map(build_history).collect();
+        let brokers: Vec<BrokerHistory> = all.iter().enumerate().map(build_history).collect();
         let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
         let gaps = reading
             .range
             .map_or_else(Vec::new, |(_, step_secs)| find_gaps(&times, window, step_secs));
-        let (id, description, has_topics) =
-            (reading.id, reading.description.clone(), reading.has_topics());
+        let (id, description) = (reading.id, reading.description.clone());
         let counts: Vec<_> = brokers.iter().map(|broker| broker.led.as_slice()).collect();
         Self {
             id,
             description,
-            has_topics,
             window,
             shifts: find_shifts(&times, &counts),
             gaps,

@@ -3,6 +3,8 @@
 use analysis::framework::selection::{is_broker_info, query_of};
 use evidence::query::promql;
 use evidence::query::promql::context::has_context;
+use kafka::placement::is_placement_query;
+use kafka::throttling::is_throttling_query;
 use kafka::{
     Missing, Origin, RequestQueryKind, Signal, is_moves_query, is_scrapes_query, origin_of,
 };
@@ -31,7 +33,28 @@ pub(super) fn is_snapshot(state: &State, id: EvidenceId) -> bool {
 /// Whether the evidence may list a consumer group's topics.
 pub(super) fn may_list_groups(record: &Evidence) -> bool {
     is_text(record)
-        || query_of(record).is_some_and(|(query, _)| selects_consumer_metrics(query.ask.text()))
+        || !is_placement(record)
+            && query_of(record).is_some_and(|(query, _)| selects_consumer_metrics(query.ask.text()))
+}
+
+/// Whether a reading may have the leader of each partition, rather than only counts.
+pub(super) fn may_name_partitions(record: &Evidence) -> bool {
+    let lists_leaders = |text: &str| {
+        matches!(origin_of(text), Some((Origin::Exporter, _)))
+            && promql::counted_label(text).is_none()
+    };
+    is_text(record) || query_of(record).is_some_and(|(query, _)| lists_leaders(query.ask.text()))
+}
+
+/// Whether the evidence has the writes, the lag and single partitions of each leader.
+pub(super) fn is_placement(record: &Evidence) -> bool {
+    query_of(record).is_some_and(|(query, _)| is_placement_query(query.ask.text()))
+}
+
+/// Whether the evidence shows when brokers throttled their clients.
+pub(super) fn shows_throttling(record: &Evidence) -> bool {
+    query_of(record)
+        .is_some_and(|(query, _)| query.ask.is_range() && is_throttling_query(query.ask.text()))
 }
 
 /// The source of leader counts.
@@ -71,7 +94,7 @@ pub(super) fn is_leader_moves(record: &Evidence) -> bool {
 }
 
 /// Whether the evidence has several series of a metric other than leader counts.
-pub(super) fn is_signal(record: &Evidence) -> bool {
+fn is_signal(record: &Evidence) -> bool {
     let is_other_metric = query_of(record)
         .is_some_and(|(query, series)| series > 2 && origin_of(query.ask.text()).is_none());
     is_other_metric
@@ -87,8 +110,7 @@ pub(super) fn is_ranking_signal(record: &Evidence) -> bool {
 }
 
 /// Whether the evidence is a default for assessing brokers: network processor idle time. Queue
-/// length must be selected explicitly, because it always reads zero on combined broker/controller
-/// pods.
+/// length is not, because it always reads zero on combined broker/controller pods.
 pub(super) fn is_condition_signal(record: &Evidence) -> bool {
     matches_signal(record, |signal| *signal == Signal::ProcessorIdle)
 }
@@ -140,6 +162,8 @@ pub(super) fn is_analysis_input(record: &Evidence) -> bool {
     let is_counts =
         |text: &str| origin_of(text).is_some() || text.contains("consumergroup_members");
     query_of(record).is_some_and(|(query, _)| is_counts(query.ask.text()))
+        || is_placement(record)
+        || shows_throttling(record)
         || is_for_queue_map(record)
         || is_broker_info(record)
         || is_scrape_health(record)

@@ -5,12 +5,14 @@
 
 use super::analysis::{ClusterAnalysis, is_other_set};
 use super::cards::encode;
+use super::choices::find_counted;
 use super::kinds::{Provenance, find_unfiltered_source};
 use super::reading::LeadershipReading;
-use super::{CLOSE_SECS, Loader, MIN_HISTORY_SAMPLES};
-use evidence::display::{format_count, format_grouped};
+use super::{CLOSE_SECS, Loader};
+use crate::placement::list_alert_choices;
+use evidence::display::format_grouped;
 use evidence::time::{Micros, Window};
-use kafka::{Distribution, KnownBrokers, Origin};
+use kafka::{Distribution, KnownBrokers, Origin, PartitionChoice};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 use service_types::charts::Population;
@@ -41,7 +43,7 @@ impl PartitionSet {
             source: find_unfiltered_source(state.evidence.get(&reading.id)?),
             partitions: count_partitions(&reading.distribution(at, &known)),
             window: reading.window()?,
-            has_history: reading.times().len() >= MIN_HISTORY_SAMPLES,
+            has_history: reading.has_history(),
         })
     }
 
@@ -53,7 +55,7 @@ impl PartitionSet {
             (Some(BROKERS), Some(_)) => is_similar || other.partitions > self.partitions,
             (Some(_), Some(BROKERS)) => is_similar || self.partitions > other.partitions,
             (Some(_), Some(_)) => is_similar,
-            _ => self.id == other.id || have_same_query(state, self.id, other.id),
+            _ => self.id == other.id || ask_for_same(state, self.id, other.id),
         }
     }
 
@@ -74,9 +76,15 @@ fn count_partitions(distribution: &Distribution) -> u64 {
     led.chain(counts.no_leader).fold(0, u64::saturating_add)
 }
 
-fn have_same_query(state: &State, one: EvidenceId, other: EvidenceId) -> bool {
+/// A group's query lists its topics, so its text may change although the choice is the same.
+fn ask_for_same(state: &State, one: EvidenceId, other: EvidenceId) -> bool {
     let find_text = |id| state.find_run(id).map(|run| run.query.ask.text());
     find_text(one).is_some_and(|text| Some(text) == find_text(other))
+        || find_narrow_choice(state, one).is_some_and(|own| Some(own) == find_counted(state, other))
+}
+
+fn find_narrow_choice(state: &State, id: EvidenceId) -> Option<PartitionChoice> {
+    find_counted(state, id).filter(|choice| *choice != PartitionChoice::Cluster)
 }
 
 fn widen(window: Window) -> Window {
@@ -156,7 +164,7 @@ impl Loader<'_> {
             let repeats = |other: &EvidenceId| {
                 *other == id
                     || is_from_brokers(*other) && is_from_brokers(id)
-                    || have_same_query(self.state, *other, id)
+                    || ask_for_same(self.state, *other, id)
             };
             if !distinct.iter().any(repeats) {
                 distinct.push(id);
@@ -166,34 +174,71 @@ impl Loader<'_> {
     }
 }
 
-impl ClusterAnalysis {
-    /// The choices of the page's switch. A topic filter is a set of its own.
-    pub(super) fn name_populations(&self, state: &State, sets: &[CountedSet]) -> Vec<Population> {
-        let topics = if self.has_topics { self.params.topics.trim() } else { "" };
-        let write_query = |partition_set: &PartitionSet, topics: &str| {
-            let has_time = partition_set.window.overlaps(widen(self.find_instant()));
-            let minute = if has_time { self.params.at.as_str() } else { "" };
-            encode(&[("of", &partition_set.id.to_string()), ("minute", minute), ("topics", topics)])
-        };
-        let to_population = |CountedSet { partition_set, is_all }: &CountedSet| Population {
-            name: match state.title(partition_set.id) {
-                _ if *is_all => "All partitions".to_owned(),
-                Some(title) => title.to_owned(),
-                None => format_count(format_grouped(partition_set.partitions), "partition"),
-            },
-            query: write_query(partition_set, ""),
-            is_shown: partition_set.id == self.snapshot.id && topics.is_empty(),
-        };
-        let filtered =
-            self.partition_set.filter(|_| !topics.is_empty()).map(|partition_set| Population {
-                name: format!("Topics: {topics}"),
-                query: write_query(&partition_set, topics),
-                is_shown: true,
-            });
-        sets.iter().map(to_population).chain(filtered).collect()
+/// The entries of the page's switch. `shown` is `None` if nothing counts the `wanted` partitions.
+pub(super) fn list_populations(
+    state: &State,
+    readings: &[EvidenceId],
+    wanted: Option<&PartitionChoice>,
+    shown: Option<&ClusterAnalysis>,
+    sets: &[CountedSet],
+) -> Vec<Population> {
+    let stored = readings.iter().filter_map(|id| find_narrow_choice(state, *id));
+    let mut choices = list_alert_choices(state);
+    let limit = choices.len() + MAX_OTHER_READINGS;
+    for choice in stored {
+        if choices.len() < limit && !choices.contains(&choice) {
+            choices.push(choice);
+        }
     }
+    let is_new = |choice: &&PartitionChoice| {
+        **choice != PartitionChoice::Cluster && !choices.contains(choice)
+    };
+    let current = wanted.filter(is_new).cloned();
+    let to_population = |choice: PartitionChoice| {
+        let (is_shown, topics) = (wanted == Some(&choice), choice.to_string());
+        let filtered = shown.filter(|analysis| is_shown && analysis.is_filtered);
+        let of = filtered.map_or("", |analysis| &analysis.params.of);
+        Population {
+            name: choice.describe(),
+            query: encode(&[("of", of), ("topics", &topics)]),
+            is_shown,
+        }
+    };
+    let mut populations: Vec<Population> =
+        choices.into_iter().chain(current).map(to_population).collect();
+    let unfiltered = shown.map(|analysis| analysis.name_sets(state, sets)).unwrap_or_default();
+    let has_cluster = sets.iter().any(|set| set.partition_set.source.is_some());
+    populations.extend(unfiltered);
+    populations.extend((!has_cluster).then(|| to_population(PartitionChoice::Cluster)));
+    populations
+}
 
-    fn find_instant(&self) -> Window {
-        Window { start: self.snapshot.at, end: self.snapshot.at }
+impl ClusterAnalysis {
+    /// The sets that no topics or group describe. Only the widest can be the whole cluster, and an
+    /// import is not taken for it without the brokers' confirmation.
+    fn name_sets(&self, state: &State, sets: &[CountedSet]) -> Vec<Population> {
+        let instant = Window { start: self.snapshot.at, end: self.snapshot.at };
+        let to_population = |(position, set): (usize, &CountedSet)| {
+            let PartitionSet { id, source, partitions, window, .. } = set.partition_set;
+            let (title, is_shown) = (state.title(id), id == self.snapshot.id && !self.is_filtered);
+            let is_metric = matches!(source, Some(Provenance::Metric(_)));
+            if set.is_all || position == 0 && is_metric && title.is_none() {
+                let cluster = PartitionChoice::Cluster;
+                let query = encode(&[("topics", &cluster.to_string())]);
+                return Population { name: cluster.describe(), query, is_shown };
+            }
+            let minute = if window.overlaps(widen(instant)) { self.params.at.as_str() } else { "" };
+            Population {
+                name: title.map_or_else(
+                    || format!("{id} ({})", format_grouped(partitions)),
+                    str::to_owned,
+                ),
+                query: encode(&[("of", &id.to_string()), ("minute", minute)]),
+                is_shown,
+            }
+        };
+        let unnamed =
+            sets.iter().filter(|set| find_narrow_choice(state, set.partition_set.id).is_none());
+        unnamed.enumerate().map(to_population).collect()
     }
 }

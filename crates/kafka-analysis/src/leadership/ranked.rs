@@ -40,7 +40,7 @@ pub(super) struct RankedBrokers {
     pub ranking: Option<Ranking>,
     pub sentence: String,
     /// The evidence of the second signal.
-    pub secondary: Option<(EvidenceId, Signal)>,
+    pub secondary: Option<EvidenceId>,
 }
 
 impl RankedBrokers {
@@ -102,7 +102,7 @@ impl RankedBrokers {
             rows,
             ranking,
             sentence,
-            secondary: secondary.map(|secondary| (secondary.id, secondary.signal)),
+            secondary: secondary.map(|secondary| secondary.id),
             signal: primary.signal,
         }
     }

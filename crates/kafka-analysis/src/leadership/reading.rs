@@ -10,6 +10,8 @@ use ledger::model::state::EvidenceKind;
 use regex::{Regex, RegexBuilder};
 use std::collections::BTreeSet;
 
+/// The fewest timestamps that make a history.
+const MIN_HISTORY_SAMPLES: usize = 3;
 /// The longest expression for a set of topics, in bytes.
 const MAX_TOPICS_BYTES: usize = 500;
 /// Size limit of the compiled topic pattern.
@@ -23,6 +25,8 @@ pub(super) struct LeadershipReading {
     pub omitted: String,
     /// The window and the step in seconds of a range query.
     pub range: Option<(Window, u32)>,
+    /// The topics that were picked out of the evidence.
+    pub kept: Option<Topics>,
     content: Content,
 }
 
@@ -32,7 +36,7 @@ pub(super) struct Snapshot {
     pub description: String,
     pub at: Micros,
     pub distribution: Distribution,
-    /// Loaded only for comparing two snapshots, and only if the evidence names partitions.
+    /// `None` unless the evidence names partitions.
     pub partitions: Option<Vec<Partition>>,
 }
 
@@ -53,7 +57,8 @@ impl LeadershipReading {
                 if taken_at.is_some() { "" } else { ", dated when it was added" }
             );
             let content = Content::Listing(listing, taken_at.unwrap_or(record.recorded.at));
-            return Some(Self { id, description, omitted: String::new(), range: None, content });
+            let omitted = String::new();
+            return Some(Self { id, description, omitted, range: None, kept: None, content });
         }
         let (query, reading) = blob.response()?;
         let led = LeadershipSeries::from_reading(query, &reading)?;
@@ -69,21 +74,31 @@ impl LeadershipReading {
             description: format!("from {source} ({})", led.metric),
             omitted,
             range,
+            kept: None,
             content: Content::Metric(Box::new(led)),
         })
     }
 
-    /// Keeps only these topics, if the evidence names topics.
-    pub(crate) fn filter_topics(mut self, topics: &Topics) -> Self {
+    /// Keeps only these topics. Returns `false`, and changes nothing, unless the evidence names them
+    /// at its first or its last time.
+    pub(crate) fn keep_topics(&mut self, topics: Topics) -> bool {
+        let times = self.times();
+        let ends: BTreeSet<Micros> =
+            times.first().into_iter().chain(times.last()).copied().collect();
+        let partitions = ends.into_iter().filter_map(|at| self.partitions(at)).flatten();
+        if !topics.are_among(&partitions.map(|partition| partition.topic).collect()) {
+            return false;
+        }
         match &mut self.content {
             Content::Listing(listing, _) => listing.keep_topics(|topic| topics.contains(topic)),
             Content::Metric(led) => led.keep_topics(|topic| topics.contains(topic)),
         }
-        self
+        self.kept = Some(topics);
+        true
     }
 
-    pub(crate) fn has_topics(&self) -> bool {
-        self.times().first().is_some_and(|at| self.partitions(*at).is_some())
+    pub fn has_history(&self) -> bool {
+        self.times().len() >= MIN_HISTORY_SAMPLES
     }
 
     /// The query's window, or else the span of its times.
@@ -134,7 +149,15 @@ impl LeadershipReading {
         }
     }
 
-    pub fn partitions(&self, at: Micros) -> Option<Vec<Partition>> {
+    /// Like [`Self::distribution`], but faster for many times.
+    pub fn distributions(&self, times: &[Micros], known: &KnownBrokers) -> Vec<Distribution> {
+        match &self.content {
+            Content::Metric(led) => led.distributions(times, known),
+            Content::Listing(listing, _) => vec![listing.distribution(known); times.len()],
+        }
+    }
+
+    fn partitions(&self, at: Micros) -> Option<Vec<Partition>> {
         match &self.content {
             Content::Metric(led) => led.partitions_at(at),
             Content::Listing(listing, _) => listing.partitions().map(<[Partition]>::to_vec),
@@ -147,47 +170,50 @@ impl LeadershipReading {
             description: self.description.clone(),
             at,
             distribution: self.distribution(at, known),
-            partitions: None,
+            partitions: self.partitions(at),
         }
     }
 }
 
 /// A set of topics.
 pub(super) enum Topics {
-    All,
     Named(BTreeSet<String>),
+    /// Those that a consumer group reads.
+    Subscribed {
+        names: BTreeSet<String>,
+        evidence: EvidenceId,
+    },
     Matching(Regex),
 }
 
 impl Topics {
-    /// Reads names separated by commas or spaces, or a regular expression between slashes.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let text = text.trim();
-        if text.len() > MAX_TOPICS_BYTES {
+    /// The topics whose whole name matches a regular expression.
+    pub fn matching(pattern: &str) -> Result<Self, String> {
+        if pattern.len() > MAX_TOPICS_BYTES {
             return Err(format!("longer than {MAX_TOPICS_BYTES} bytes"));
         }
-        if let Some(expression) = text.strip_prefix('/') {
-            let expression = expression.strip_suffix('/').unwrap_or(expression);
-            let anchored = format!("^(?:{expression})$");
-            return RegexBuilder::new(&anchored)
-                .size_limit(MAX_COMPILED_BYTES)
-                .build()
-                .map(Self::Matching)
-                .map_err(|error| error.to_string());
-        }
-        let names: BTreeSet<String> = text
-            .split([',', ' ', '\n'])
-            .filter(|name| !name.is_empty())
-            .map(str::to_owned)
-            .collect();
-        Ok(if names.is_empty() { Self::All } else { Self::Named(names) })
+        let anchored = format!("^(?:{pattern})$");
+        let compiled = RegexBuilder::new(&anchored).size_limit(MAX_COMPILED_BYTES).build();
+        compiled.map(Self::Matching).map_err(|error| error.to_string())
+    }
+
+    /// The evidence that names a consumer group's topics.
+    pub fn find_evidence(&self) -> Option<EvidenceId> {
+        if let Self::Subscribed { evidence, .. } = self { Some(*evidence) } else { None }
     }
 
     fn contains(&self, topic: &str) -> bool {
         match self {
-            Self::All => true,
-            Self::Named(names) => names.contains(topic),
+            Self::Named(names) | Self::Subscribed { names, .. } => names.contains(topic),
             Self::Matching(expression) => expression.is_match(topic),
+        }
+    }
+
+    /// A count that lacked one of the named topics would still be said to include it.
+    fn are_among(&self, listed: &BTreeSet<String>) -> bool {
+        match self {
+            Self::Named(names) | Self::Subscribed { names, .. } => names.is_subset(listed),
+            Self::Matching(expression) => listed.iter().any(|topic| expression.is_match(topic)),
         }
     }
 }
@@ -196,23 +222,15 @@ impl Topics {
 mod tests {
     use super::*;
 
-    fn contains(text: &str, topic: &str) -> bool {
-        Topics::parse(text).unwrap().contains(topic)
-    }
-
     #[test]
-    fn a_topic_filter_matches_whole_names() {
-        assert!(contains("", "core.events"));
-        assert!(
-            contains("audit, core.events", "core.events")
-                && !contains("audit, core", "core.events")
-        );
-        assert!(contains("/core\\..*/", "core.events") && !contains("/core/", "core.events"));
+    fn a_pattern_matches_whole_names() {
+        let matches = |pattern| Topics::matching(pattern).unwrap().contains("core.events");
+        assert!(matches(r"core\..*") && !matches("core"));
     }
 
     #[test]
     fn an_invalid_expression_is_refused() {
-        assert!(Topics::parse("/core[/").is_err());
-        assert!(Topics::parse(&"a".repeat(MAX_TOPICS_BYTES + 1)).is_err());
+        assert!(Topics::matching("core[").is_err());
+        assert!(Topics::matching(&"a".repeat(MAX_TOPICS_BYTES + 1)).is_err());
     }
 }

@@ -4,30 +4,31 @@ use super::analysis::ClusterAnalysis;
 use super::disagreement::{self, DISAGREEMENT_TITLE};
 use super::headline::{draft_finding, qualify_remedy};
 use super::history::{ClusterHistory, has_inferred_zero};
+use super::partitions::StoredPlacement;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
 use super::scrapes::summarize_scrapes;
-use super::screen_tables::find_label;
 use super::shifts::describe_shifts;
 use super::{Loader, ReplicaProblems, StallEvidence};
-use analysis::framework::selection::query_of;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
-use evidence::time::duration_text;
 use evidence::values::number::Number;
-use kafka::{
-    Broker, Condition, Distribution, Judgement, Stall, Totals, describe_stalls, moved, steps,
-};
+use kafka::{Broker, Condition, Distribution, Stall, Totals, describe_stalls, moved, steps};
 use ledger::id::EvidenceId;
 use ledger::rules::absence_of;
 use service_types::records::{LeadershipSection, SectionChart};
+
+pub(super) const CHANGES_TITLE: &str = "Leadership changes";
 
 impl Loader<'_> {
     /// The page's sections in order, with untruncated tables.
     pub(super) async fn build_sections(
         &self,
         analysis: &ClusterAnalysis,
+        placement: &StoredPlacement,
     ) -> Vec<LeadershipSection> {
-        let leaderless = self.count_leaderless(analysis.snapshot.at).await;
+        // Other results count the whole cluster, and would seem to be about the chosen partitions.
+        let is_cluster = analysis.population.is_none();
+        let leaderless = self.count_leaderless(analysis.snapshot.at).await.filter(|_| is_cluster);
         let absence = leaderless.as_ref().and_then(|(id, _)| absence_of(self.state, *id));
         let replicas = ReplicaProblems {
             leaderless,
@@ -38,9 +39,10 @@ impl Loader<'_> {
                     &analysis.known,
                     analysis.snapshot.at,
                 )
-                .await,
+                .await
+                .filter(|_| is_cluster),
         };
-        let mut sections = vec![build_ranking_section(analysis, &replicas)];
+        let mut sections = vec![build_ranking_section(analysis, placement, &replicas)];
         sections.extend(
             analysis
                 .comparison
@@ -67,41 +69,9 @@ impl Loader<'_> {
         sections.extend(build_scrapes_section(analysis));
         for (index, section) in sections.iter_mut().enumerate() {
             section.rows = section.table.as_ref().map_or(0, |table| table.rows.len());
-            section.pinned = section.pin.is_some_and(|id| self.state.pinned.contains(&id.into()));
-            section.pin_shows =
-                section.pin.map(|id| self.describe_pin(analysis, id)).unwrap_or_default();
             section.file = analysis.build_query_string(&[("sheet", &index.to_string())]);
         }
         sections
-    }
-
-    /// Describes how a document would show pinned evidence, if that differs from the page.
-    /// Documents use all topics and the default signal.
-    fn describe_pin(&self, analysis: &ClusterAnalysis, id: EvidenceId) -> String {
-        let is_instant = self
-            .state
-            .evidence
-            .get(&id)
-            .and_then(|record| query_of(record))
-            .map(|(query, _)| query.ask.is_instant());
-        let ranked_by = analysis.ranking.as_ref().map(|ranked| ranked.id);
-        let mut differences = match (is_instant, analysis.default_signal) {
-            (Some(true), default_signal) if default_signal == ranked_by => Vec::new(),
-            (Some(true), Some(default_signal)) => {
-                vec![format!("ranked by {default_signal}")]
-            }
-            (Some(true), None) => vec!["without a ranking".to_owned()],
-            (None, _) if ranked_by.is_some() => vec!["without a ranking".to_owned()],
-            _ => Vec::new(),
-        };
-        differences.extend(
-            (!analysis.params.topics.trim().is_empty()).then(|| "with all its topics".to_owned()),
-        );
-        if differences.is_empty() {
-            String::new()
-        } else {
-            format!("The post-mortem shows {id} {}.", differences.join(", "))
-        }
     }
 }
 
@@ -112,24 +82,11 @@ fn build_history_section(
 ) -> LeadershipSection {
     let query = analysis.build_query_string(&[("part", "history")]);
     let chart = SectionChart { title: String::new(), query, said: history.describe() };
-    let mut notes = vec!["A lane is hatched where its broker did not report. The table repeats the last count there if the total confirms it.".to_owned()];
     let mut remarks = Vec::new();
-    let ignores_topic_filter = !analysis.params.topics.trim().is_empty() && !history.has_topics;
-    if ignores_topic_filter {
-        remarks.push(format!(
-            "{} counts all topics together, not only those chosen above.",
-            history.id
-        ));
-    }
     let mut cites = vec![history.id];
     let mut summary = String::new();
-    if let Some(StallEvidence { id, signal, step_secs, stalls }) = &analysis.stalled {
+    if let Some(StallEvidence { id, signal, stalls, .. }) = &analysis.stalled {
         cites.push(*id);
-        let step = duration_text(*step_secs);
-        notes.extend(
-            Judgement::rule(signal)
-                .map(|rule| format!("Stall strip: {rule}, by {id}, a sample every {step}.")),
-        );
         summary = format!("{} ", describe_stalls(&label_stalls(analysis, stalls)));
         if !stalls.is_empty() {
             summary.push_str(&format!("The metric is {}, from {id}. ", signal.label()));
@@ -145,13 +102,9 @@ fn build_history_section(
             1 => " and in another gap".to_owned(),
             others => format!(" and in {others} other gaps"),
         };
-        let advice = if analysis.scrapes.is_some() {
-            "See Scrape health below."
-        } else {
-            "Query scrape health to see why."
-        };
+        let advice = if analysis.scrapes.is_some() { " See Scrape health below." } else { "" };
         format!(
-            "Data gap: no broker reported from {}{others}, so leadership is unknown there. {advice}",
+            "Data gap: no broker reported from {}{others}, so leadership is unknown there.{advice}",
             window.text()
         )
     }));
@@ -162,15 +115,14 @@ fn build_history_section(
         ));
     }
     LeadershipSection {
-        title: if ignores_topic_filter {
-            "Leaders per broker over time, all topics"
-        } else {
-            "Leaders per broker over time"
-        }
-        .to_owned(),
-        about: format!("Partitions led, {}, {}.", history.window.text(), history.description),
+        title: "Leaders per broker over time".to_owned(),
+        about: format!(
+            "{} led, {}, {}.",
+            analysis.name_partitions(),
+            history.window.text(),
+            history.description
+        ),
         charts: vec![chart],
-        notes,
         said: summary,
         remarks,
         table: Some(history.table()),
@@ -205,7 +157,8 @@ fn build_group_section(analysis: &ClusterAnalysis) -> Option<LeadershipSection> 
     let totals = analysis.snapshot.distribution.totals()?;
     let (table, heaviest) = (totals.group_table()?, totals.heaviest_group());
     let about = format!(
-        "Partitions led, {} UTC, {}.",
+        "{} led, {} UTC, {}.",
+        analysis.name_partitions(),
         analysis.snapshot.at.day_time(),
         analysis.snapshot.description
     );
@@ -252,21 +205,24 @@ fn build_scrapes_section(analysis: &ClusterAnalysis) -> Option<LeadershipSection
 /// The leader counts at the selected time, beside the signals if there are any.
 fn build_ranking_section(
     analysis: &ClusterAnalysis,
+    placement: &StoredPlacement,
     replicas: &ReplicaProblems,
 ) -> LeadershipSection {
     let Snapshot { id, at, description, distribution, .. } = &analysis.snapshot;
+    let (partitions, carried) = (analysis.name_partitions(), &placement.display.sentence);
+    let of_carried = placement.evidence.filter(|_| !carried.is_empty());
     let mut section = LeadershipSection {
         title: "Leaders per broker".to_owned(),
-        about: format!("Partitions led per broker, {} UTC, {description}.", at.day_time()),
+        about: format!("{partitions} led per broker, {} UTC, {description}.", at.day_time()),
         said: distribution.describe(),
-        claim: draft_finding(analysis),
+        claim: draft_finding(analysis, carried),
         remarks: analysis.remarks.clone(),
-        cites: std::iter::once(*id).chain(analysis.group).collect(),
+        cites: std::iter::once(*id).chain(of_carried).chain(analysis.group).collect(),
         // A range reading is pinned from its history, which is what a document shows of it.
         pin: (analysis.history.as_ref().map(|history| history.id) != Some(*id)).then_some(*id),
         ..LeadershipSection::default()
     };
-    add_total_notes(&mut section, distribution, replicas);
+    add_total_remarks(&mut section, distribution, replicas);
     section.said.extend(qualify_remedy(distribution).map(|caveat| format!(" {caveat}")));
     let (mut table, names): (Table, Vec<String>) = match &analysis.ranking {
         Some(ranked) => {
@@ -290,8 +246,8 @@ fn build_ranking_section(
     LeadershipSection { table: Some(table), charts: vec![chart], ..section }
 }
 
-/// Says how the total was checked, and whether it includes partitions without a leader.
-fn add_total_notes(
+/// Names the inferred counts, and the partitions without a leader that the total leaves out.
+fn add_total_remarks(
     section: &mut LeadershipSection,
     distribution: &Distribution,
     replicas: &ReplicaProblems,
@@ -300,27 +256,11 @@ fn add_total_notes(
     section
         .remarks
         .extend(explain_inferred_zeros(inferred.map(|broker| distribution.label(broker))));
-    if distribution.totals().is_some() {
-        let check = if distribution.coverage().matches_controller {
-            "matches"
-        } else {
-            "was not checked against"
-        };
-        section.notes.push(format!("The total {check} the controller's partition count."));
-    }
-    match (distribution.counts().no_leader, &replicas.leaderless) {
-        (Some(_), _) => {}
-        (None, Some((id, count))) => {
-            let caveat = if replicas.is_unverified_zero { " (an unverified zero)" } else { "" };
-            section.remarks.push(format!(
-                "{id} reports {} partitions without a leader{caveat}.",
-                count.text()
-            ));
-            section.cites.push(*id);
-        }
-        (None, None) => {
-            section.notes.push("This reading leaves out partitions without a leader.".to_owned())
-        }
+    if let (None, Some((id, count))) = (distribution.counts().no_leader, &replicas.leaderless) {
+        let caveat = if replicas.is_unverified_zero { " (an unverified zero)" } else { "" };
+        let count = count.text();
+        section.remarks.push(format!("{id} reports {count} partitions without a leader{caveat}."));
+        section.cites.push(*id);
     }
 }
 
@@ -329,36 +269,11 @@ fn add_ranking(
     analysis: &ClusterAnalysis,
     ranked: &RankedBrokers,
 ) {
-    let signals = || {
-        std::iter::once((ranked.id, &ranked.signal))
-            .chain(ranked.secondary.iter().map(|(id, signal)| (*id, signal)))
-    };
     section.title = ranked.title(analysis.snapshot.at);
     section.said = format!("{} {}", section.said, ranked.sentence);
-    section.cites.extend(signals().map(|(id, _)| id));
-    section.cites.extend(
-        analysis
-            .params
-            .names
-            .parse::<EvidenceId>()
-            .ok()
-            .filter(|names| *names != analysis.snapshot.id),
-    );
-    section.notes.extend(
-        signals().filter_map(|(id, signal)| {
-            Some(format!("State by {id}: {}.", Judgement::rule(signal)?))
-        }),
-    );
-    let Some(ranking) = &ranked.ranking else { return };
-    if !ranking.apart.is_empty() {
-        let label = |name: &String| {
-            find_label(&analysis.snapshot.distribution, name).unwrap_or_else(|| name.clone())
-        };
-        section.notes.push(format!(
-            "Not ranked, since only one of the two readings has them: {}.",
-            ranking.apart.iter().map(label).collect::<Vec<_>>().join(", ")
-        ));
-    }
+    section.cites.push(ranked.id);
+    section.cites.extend(ranked.secondary);
+    section.cites.extend(analysis.names.filter(|names| *names != analysis.snapshot.id));
 }
 
 fn build_ranking_table(distribution: &Distribution, ranked: &RankedBrokers) -> Table {
@@ -492,7 +407,7 @@ fn build_change_section(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
         }
     };
     LeadershipSection {
-        title: "Leadership changes".to_owned(),
+        title: CHANGES_TITLE.to_owned(),
         about,
         said: summary,
         table: Some(table),

@@ -1,23 +1,26 @@
 //! Sentences about a reading that stored findings may quote, whose numbers must still trace.
 
 use super::analysis::ClusterAnalysis;
-use super::views::load_view;
-use analysis::framework::registry::Context;
+use super::headline::{add_time, describe_counts};
 use kafka::{Broker, Condition};
 use service_types::analyses::Draft;
-use service_types::records::{LeadershipPage, LeadershipParams, NOTHING};
 
 /// Only the check of numbers reads these drafts.
-pub(super) async fn list_drafts(context: &dyn Context, page: &LeadershipPage) -> Vec<Draft> {
-    if page.sheets.is_empty() {
-        return Vec::new();
+pub(super) fn list_drafts(analysis: &ClusterAnalysis) -> Vec<Draft> {
+    let mut sentences = list_sentences(analysis);
+    if analysis.population.is_some() {
+        sentences.extend(list_unnamed(analysis));
     }
-    let params = LeadershipParams { over: NOTHING.to_owned(), ..page.ask.clone() };
-    let Ok(view) = load_view(context, context.evidence().state().seq, params).await else {
-        return Vec::new();
-    };
-    let sentences = list_sentences(&view.analysis);
-    sentences.iter().map(|text| Draft::new(text, view.analysis.snapshot.id, None)).collect()
+    sentences.iter().map(|text| Draft::new(text, analysis.snapshot.id, None)).collect()
+}
+
+/// The drafts as they were before they named their partitions.
+fn list_unnamed(analysis: &ClusterAnalysis) -> Vec<String> {
+    let mut chart = analysis.to_chart();
+    chart.population = None;
+    let counts = describe_counts(analysis, &chart).join(" ");
+    let order = analysis.ranking.as_ref().map(|ranked| &ranked.sentence);
+    order.into_iter().chain([&counts]).filter_map(|text| add_time(analysis, text)).collect()
 }
 
 /// The shares are among all expected brokers.
@@ -54,7 +57,7 @@ fn list_sentences(analysis: &ClusterAnalysis) -> Vec<String> {
     sentences.extend(dated);
     sentences.push(format!(
         "{led} partitions have a leader; balanced would be {:.0} on each of {} brokers.",
-        totals.even_share(),
+        totals.restored_share(),
         brokers.len()
     ));
     sentences.extend(totals.heaviest_group().map(|(name, led, ratio)| {

@@ -1,6 +1,7 @@
 //! Tests the page on synthetic evidence. Expected values come from the incident report or from
 //! independent counts of recorded Kafka tool output.
 
+mod choices;
 mod sets;
 
 use super::*;
@@ -127,6 +128,13 @@ impl Fixture {
         let (page, view) =
             page(&TestStore(&self.blobs, &self.ledger, &self.state), params, START).await.unwrap();
         (page, view.unwrap())
+    }
+
+    /// The page of a URL, which may show nothing.
+    async fn find_page(&self, fields: &[(&str, &str)]) -> LeadershipPage {
+        let fields = fields.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
+        let params = read_params(&Params(fields.collect()));
+        page(&TestStore(&self.blobs, &self.ledger, &self.state), params, START).await.unwrap().0
     }
 
     async fn page(&self, of: EvidenceId, topics: &str) -> LeadershipPage {
@@ -325,14 +333,11 @@ async fn the_set_of_topics_holds_over_time_too() {
 }
 
 #[tokio::test]
-async fn a_history_without_topic_labels_notes_that_it_counts_all_topics() {
+async fn a_history_of_all_topics_is_not_shown_beside_some() {
     let mut fixture = Fixture::new();
     fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let of = fixture.paste(BEFORE, START).await;
-    assert_eq!(
-        history(&fixture.page(of, "orders").await).title,
-        "Leaders per broker over time, all topics"
-    );
+    assert_eq!(fixture.page(of, "orders").await.ask.over, "");
 }
 
 #[tokio::test]
@@ -433,18 +438,11 @@ async fn a_stall_outside_the_top_leader_is_reported() {
 }
 
 #[tokio::test]
-async fn a_signal_that_is_chosen_twice_is_shown_once() {
+async fn a_signal_that_both_ranks_and_judges_is_shown_once() {
     let mut fixture = Fixture::new();
     let (of, idle) = add_even_leadership(&mut fixture).await;
-    let (signal, beside) = (idle.to_string(), idle.to_string());
-    let (page, _) = fixture
-        .view(LeadershipParams {
-            of: of.to_string(),
-            signal,
-            beside,
-            ..LeadershipParams::default()
-        })
-        .await;
+    let page = fixture.page(of, "").await;
+    assert_eq!(page.ask.signal, idle.to_string());
     let measured = page.sheets[0].table.as_ref().unwrap().rows[0].last().unwrap();
     assert!(
         matches!(measured, Cell::Text(text) if text.matches("0.89").count() == 1),
@@ -508,10 +506,9 @@ async fn a_playbook_check_does_not_say_which_topics_a_group_reads() {
 async fn an_unknown_consumer_group_gets_a_hint_and_keeps_the_input() {
     let mut fixture = Fixture::new();
     let of = fixture.paste(BEFORE, START).await;
-    let page = fixture.page(of, "group:billing").await;
-    let error = page.unread.unwrap().to_string();
-    assert!(error.contains("kafka-consumer-groups --describe"), "{error}");
-    assert_eq!((page.ask.topics.as_str(), page.sheets.is_empty()), ("group:billing", false));
+    let page = fixture.find_page(&[("of", &of.to_string()), ("topics", "group:billing")]).await;
+    assert!(page.said.contains("kafka-consumer-groups --describe"), "{}", page.said);
+    assert_eq!((page.ask.topics.as_str(), page.sheets.is_empty()), ("group:billing", true));
 }
 
 /// All 145 partitions that broker 2 led have another leader once it is down.
@@ -529,7 +526,7 @@ async fn the_page_shows_the_first_rows_and_its_view_has_all() {
         .iter()
         .position(|section| section.title.starts_with("Leadership changes"))
         .unwrap();
-    let complete = view.sections()[index].table.as_ref().unwrap();
+    let complete = view.sections[index].table.as_ref().unwrap();
     assert_eq!(
         (page.sheets[index].table.as_ref().unwrap().rows.len(), complete.rows.len()),
         (MAX_ROWS, 145)
@@ -586,8 +583,8 @@ async fn a_retracted_signal_is_ignored() {
             .view(LeadershipParams { of: of.to_string(), signal, ..LeadershipParams::default() })
             .await;
         assert_eq!(
-            (page.sheets[0].title.as_str(), page.signals.len(), page.said.contains("blocked")),
-            ("Leaders per broker", 0, false)
+            (page.sheets[0].title.as_str(), page.said.contains("blocked")),
+            ("Leaders per broker", false)
         );
     }
 }
@@ -727,17 +724,7 @@ async fn pasted_output_is_compared_only_if_the_totals_match() {
 }
 
 #[tokio::test]
-async fn a_pin_notes_how_the_post_mortem_will_differ() {
-    let mut fixture = Fixture::new();
-    let (of, _) = add_even_leadership(&mut fixture).await;
-    let paste = fixture.paste(BEFORE, START).await;
-    assert_eq!(history(&fixture.page(of, "").await).pin_shows, "");
-    let expected = "The post-mortem shows E-3 without a ranking, with all its topics.";
-    assert_eq!(fixture.page(paste, "orders").await.sheets[0].pin_shows, expected);
-}
-
-#[tokio::test]
-async fn the_change_table_uses_the_same_broker_names_as_the_page() {
+async fn the_page_calls_a_broker_as_its_chart_does_and_a_file_in_full() {
     let mut fixture = Fixture::new();
     let info = |id: &str| json!({ "__name__": "kafka_broker_info", "id": id, "address": format!("kafka-{id}.example:9092") });
     fixture
@@ -752,12 +739,10 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
     );
     let (page, view) =
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
-    let section =
-        page.sheets.iter().find(|section| section.title.starts_with("Leadership changes")).unwrap();
-    let mut table = section.table.clone().unwrap();
-    assert_eq!(table.rows[0][2], Cell::Text("kafka-2.example, id 2".to_owned()), "in a CSV file");
-    super::screen_tables::restate(&mut table, &view.analysis.snapshot.distribution, None);
-    assert_eq!(table.rows[0][2], Cell::Text("kafka-2".to_owned()));
+    let mut table = page.sheets[0].table.clone().unwrap();
+    assert_eq!(table.rows[0][0], Cell::Text("kafka-1.example, id 1".to_owned()));
+    super::screen_tables::shorten_names(&mut table, &view.analysis.snapshot.distribution);
+    assert_eq!(table.rows[0][0], Cell::Text("kafka-1".to_owned()));
 }
 
 #[tokio::test]

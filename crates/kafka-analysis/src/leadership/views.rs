@@ -1,29 +1,45 @@
 //! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
 use super::analysis::ClusterAnalysis;
+use super::partitions::{StoredPlacement, annotate_file};
 use super::scrapes::chart_durations;
 use super::{Loader, page};
 use analysis::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use charts::{Chart, LeadershipChart};
+use evidence::reading::Table;
 use evidence::time::{Micros, Window};
 use kafka::Stall;
 use service_types::error::ApiError;
 use service_types::records::{LeadershipPage, LeadershipParams, LeadershipSection};
 use std::sync::Arc;
 
+/// The part of the page that lists the partitions by leader.
+pub(super) const PARTITIONS_PART: &str = "partitions";
+
 /// The data behind a page's charts and tables.
 pub struct View {
     pub(super) analysis: ClusterAnalysis,
     /// Their tables are not truncated.
     pub(super) sections: Vec<LeadershipSection>,
+    pub(super) placement: StoredPlacement,
     /// Say that a newer reading failed, or that another one stands in for the selected one.
     pub(super) notices: Vec<String>,
 }
 
 impl View {
-    /// The sections with their complete tables.
-    pub fn sections(&self) -> &[LeadershipSection] {
-        &self.sections
+    /// The sections with their complete tables, and then those of the partitions by leader.
+    pub fn list_sections(&self) -> Vec<LeadershipSection> {
+        [self.sections.clone(), self.placement.list_sections(&self.analysis)].concat()
+    }
+
+    /// The table of partitions, or else that of a section, for a file.
+    pub fn tabulate(&self, part: &str, section: usize) -> Option<Table> {
+        let mut table = match part {
+            PARTITIONS_PART => self.placement.tabulate(),
+            _ => self.sections.get(section)?.table.clone()?,
+        };
+        annotate_file(&mut table, self.analysis.population.as_deref());
+        Some(table)
     }
 
     /// The largest leadership shifts in time order, with each broker's loss or gain.
@@ -111,8 +127,8 @@ async fn build_view(
     params: LeadershipParams,
 ) -> Result<Shared, ApiError> {
     let loader = Loader::new(store);
-    let (view, _) = loader.view(params, &loader.list_readings().await, Micros(0)).await?;
-    Ok(Arc::new(view.ok_or(ApiError::Missing)?))
+    let loaded = loader.view(params, &loader.list_readings().await, Micros(0)).await?;
+    Ok(Arc::new(loaded.view.ok_or(ApiError::Missing)?))
 }
 
 fn cache_key(params: &LeadershipParams) -> String {
@@ -125,13 +141,12 @@ pub(super) fn encode_query(params: &LeadershipParams, seq: u64, part: &[(&str, &
         ("of", &params.of),
         ("at", &params.at),
         ("topics", &params.topics),
+        ("sum", &params.sum),
+        ("leader", &params.leader),
         ("signal", &params.signal),
-        ("beside", &params.beside),
-        ("names", &params.names),
         ("over", &params.over),
         ("with", &params.with),
         ("then", &params.then),
-        ("groups", &params.groups),
     ];
     let mut query = url::form_urlencoded::Serializer::new(String::new());
     query.extend_pairs(part).append_pair("seq", &seq.to_string());

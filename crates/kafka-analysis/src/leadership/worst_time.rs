@@ -83,13 +83,13 @@ fn find_peak(
     };
     let complete_at = reading.nearest_complete(stall.window.end, &known);
     let total = complete_at.map(|at| sum(&reading.distribution(at, &known)));
-    let rank = |at: Micros| {
+    let rank = |(&at, distribution): (&Micros, Distribution)| {
         let (sampled_at, value) = severity.range(..=at).next_back()?;
-        let distribution = reading.distribution(at, &known);
         let has_total = distribution.totals().is_some() || Some(sum(&distribution)) == total;
         Some(((*sampled_at == at, has_total), *value, distribution.list_missing().len(), at))
     };
-    let ranked = select(times, stall.window).filter_map(rank);
+    let times: Vec<Micros> = select(times, stall.window).collect();
+    let ranked = times.iter().zip(reading.distributions(&times, &known)).filter_map(rank);
     let worst = ranked.max_by(|one, other| {
         one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)).then(one.2.cmp(&other.2))
     });
@@ -99,14 +99,16 @@ fn find_peak(
 /// The complete time with the most leaderless partitions, then the highest share of one broker.
 /// Ties go to the latest.
 fn find_worst_skew(reading: &LeadershipReading, times: &[Micros]) -> Option<Micros> {
-    let rank = |at: &Micros| {
-        let distribution = reading.distribution(*at, &KnownBrokers::default());
+    let rank = |(at, distribution): (&Micros, Distribution)| {
         let totals = distribution.totals()?;
-        let ratio = totals.ratio(totals.by_load().first()?.1).unwrap_or_default();
+        // The share of all brokers, so that the loss of one stands out even if the others are even.
+        let (most, share) = (totals.by_load().first()?.1, totals.restored_share());
+        let ratio = if most == 0 { 0.0 } else { most as f64 / share };
         // Ratios are shown with two decimals.
         Some((distribution.counts().no_leader.unwrap_or(0), (100.0 * ratio).round(), *at))
     };
-    let ranked = times.iter().filter_map(rank);
+    let distributions = reading.distributions(times, &KnownBrokers::default());
+    let ranked = times.iter().zip(distributions).filter_map(rank);
     let worst = ranked.max_by(|one, other| one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)));
     worst.map(|(.., at)| at)
 }

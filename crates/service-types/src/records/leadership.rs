@@ -93,8 +93,6 @@ pub struct LeadershipSection {
     pub said: String,
     /// Missing data and assumptions.
     pub remarks: Vec<String>,
-    /// Details of the method.
-    pub notes: Vec<String>,
     /// The events marked on the charts: ID, time and an optional description.
     pub marked: Vec<(AnyId, Micros, String)>,
     /// Truncated to the first rows.
@@ -105,9 +103,6 @@ pub struct LeadershipSection {
     pub file: String,
     /// The evidence whose chart can be pinned to the post-mortem.
     pub pin: Option<EvidenceId>,
-    pub pinned: bool,
-    /// Describes the pinned chart if it differs from this section, since pins store no parameters.
-    pub pin_shows: String,
     pub cites: Vec<EvidenceId>,
     /// The text of a suggested finding.
     pub claim: Option<String>,
@@ -116,7 +111,7 @@ pub struct LeadershipSection {
 }
 
 impl LeadershipSection {
-    /// Compares sections, ignoring the pin status and URLs, which change with the incident's state.
+    /// Compares sections, ignoring their URLs, which change with the incident's state.
     pub fn has_same_content(&self, other: &Self) -> bool {
         let shown = |sheet: &Self| {
             let charts = sheet
@@ -124,7 +119,7 @@ impl LeadershipSection {
                 .iter()
                 .map(|chart| SectionChart { query: String::new(), ..chart.clone() })
                 .collect();
-            Self { charts, file: String::new(), pinned: false, ..sheet.clone() }
+            Self { charts, file: String::new(), ..sheet.clone() }
         };
         shown(self) == shown(other)
     }

@@ -25,14 +25,6 @@ impl std::ops::Deref for View {
     }
 }
 
-impl View {
-    /// A section's untruncated table as CSV.
-    pub fn table(&self, section: usize) -> Result<Vec<u8>, ApiError> {
-        let table = self.sections().get(section).and_then(|section| section.table.as_ref());
-        write_rows(format_table(table.ok_or(ApiError::Missing)?))
-    }
-}
-
 impl Charts {
     /// The Leadership page's data at `seq`, by default the latest. `Missing` if `seq` is in the
     /// future.
@@ -102,7 +94,9 @@ impl Charts {
         slug: &Slug,
         request: &LeadershipChartRequest,
     ) -> Result<Vec<u8>, ApiError> {
-        let file = self.load_requested_view(session, slug, request).await?.table(request.sheet)?;
+        let view = self.load_requested_view(session, slug, request).await?;
+        let table = view.tabulate(&request.part, request.sheet).ok_or(ApiError::Missing)?;
+        let file = write_rows(format_table(&table))?;
         self.audit.record_export(session, slug, "Leadership table").await?;
         Ok(file)
     }

@@ -1,6 +1,7 @@
 //! Tests that a page keeps a count of some partitions apart from the count of all.
 
 use super::*;
+use crate::leadership::populations::list_populations;
 
 const BY_BROKER: &str = "count_values(\"broker\", kafka_topic_partition_leader)";
 
@@ -19,7 +20,14 @@ async fn list_names(fixture: &Fixture, of: EvidenceId, topics: &str) -> Vec<Stri
     let readings = loader.list_readings().await;
     let sets =
         loader.list_sets(analysis.partition_set.unwrap(), analysis.snapshot.at, &readings).await;
-    let populations = analysis.name_populations(&fixture.state, &sets).into_iter();
+    let populations = list_populations(
+        &fixture.state,
+        &readings,
+        analysis.choice.as_ref(),
+        Some(&analysis),
+        &sets,
+    )
+    .into_iter();
     populations.map(|one| if one.is_shown { format!("[{}]", one.name) } else { one.name }).collect()
 }
 
@@ -28,17 +36,17 @@ async fn a_smaller_count_is_a_view_of_its_own() {
     let mut fixture = Fixture::new();
     let all = add_counts(&mut fixture, COUNTS, ["1649", "1190"]).await;
     let some = add_counts(&mut fixture, BY_BROKER, ["864", "771"]).await;
-    assert_eq!(list_names(&fixture, all, "").await, ["[All partitions]", "1,635 partitions"]);
-    assert_eq!(list_names(&fixture, some, "").await, ["All partitions", "[1,635 partitions]"]);
+    assert_eq!(list_names(&fixture, all, "").await, ["[the whole cluster]", "E-2 (1,635)"]);
+    assert_eq!(list_names(&fixture, some, "").await, ["the whole cluster", "[E-2 (1,635)]"]);
 }
 
 #[tokio::test]
-async fn an_exporter_counts_all_partitions_only_if_the_brokers_confirm_it() {
+async fn an_import_is_the_whole_cluster_only_if_the_brokers_confirm_it() {
     let mut fixture = Fixture::new();
-    let exporter = add_counts(&mut fixture, BY_BROKER, ["60", "40"]).await;
-    assert_eq!(list_names(&fixture, exporter, "").await, ["[100 partitions]"]);
-    add_counts(&mut fixture, COUNTS, ["50", "50"]).await;
-    assert_eq!(list_names(&fixture, exporter, "").await, ["[All partitions]"]);
+    let import = fixture.paste(BEFORE, START).await;
+    assert_eq!(list_names(&fixture, import, "").await, ["[E-1 (295)]"]);
+    add_counts(&mut fixture, COUNTS, ["150", "145"]).await;
+    assert_eq!(list_names(&fixture, import, "").await, ["[the whole cluster]"]);
 }
 
 #[tokio::test]
@@ -46,7 +54,7 @@ async fn a_topic_filter_is_a_view_of_its_own() {
     let mut fixture = Fixture::new();
     let of = fixture.paste(BEFORE, START).await;
     // The brokers lead 63, 145 and 87 partitions, as awk counts them.
-    assert_eq!(list_names(&fixture, of, "orders").await, ["295 partitions", "[Topics: orders]"]);
+    assert_eq!(list_names(&fixture, of, "orders").await, ["[the topic orders]", "E-1 (295)"]);
 }
 
 #[tokio::test]

@@ -40,7 +40,7 @@ struct RunAnalysisQueries {
     healthy_from: String,
     #[serde(default)]
     healthy_to: String,
-    /// `leadership` only: a regex that selects topics.
+    /// `leadership`: a regex of topics.
     #[serde(default)]
     topics: String,
     /// Label matchers for one cluster, such as `cluster="prod"`.

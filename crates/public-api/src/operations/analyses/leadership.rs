@@ -11,9 +11,12 @@ use service_types::records::{LeadershipParams, LeadershipSection};
 use services::KafkaService;
 use utoipa::ToSchema;
 
+const FETCH_ADVICE: &str = "The owner of a Prometheus stream collects these counts with \
+    run_analysis_queries, and its `topics` or `group`.";
+
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzeLeadership {
-    /// The time to show, as RFC 3339. Default: the worst stall or skew during the impact.
+    /// RFC 3339. Default: the worst stall or skew.
     #[serde(default)]
     at: String,
     /// A second time to compare with.
@@ -25,7 +28,7 @@ pub(super) struct AnalyzeLeadership {
     /// Other evidence to compare with.
     #[schema(value_type = Option<String>)]
     compare_evidence: Option<EvidenceId>,
-    /// Comma-separated topics, a `/regex/`, or `group:NAME`. Needs evidence per topic.
+    /// Comma-separated topics, a `/regex/`, or `group:NAME`.
     #[serde(default)]
     topics: String,
 }
@@ -77,6 +80,7 @@ pub(super) async fn analyze(
     context: Context,
     input: AnalyzeLeadership,
 ) -> Result<Leadership, Problem> {
+    let has_choice = !input.topics.trim().is_empty();
     let params = LeadershipParams {
         of: format_choice(&context, input.evidence)?,
         with: format_choice(&context, input.compare_evidence)?,
@@ -104,7 +108,7 @@ pub(super) async fn analyze(
             page.ask.clone(),
         );
         let view = view.await?;
-        sections = view.sections().to_vec();
+        sections = view.list_sections();
         shifts = view.shifts();
         stalls.extend(view.stalls().iter().map(|stall| Stall {
             broker: stall.broker.clone(),
@@ -121,9 +125,10 @@ pub(super) async fn analyze(
             .map(|(window, changes)| Shift { between: window.into(), changes })
             .collect(),
         stalls,
-        at: non_empty(&page.ask.at),
+        at: non_empty(&page.ask.at).filter(|_| !sections.is_empty()),
         summary: non_empty(&page.said).unwrap_or_else(|| NO_EVIDENCE.to_owned()),
-        advice: non_empty(&page.advice),
+        advice: non_empty(&page.advice)
+            .or_else(|| (has_choice && sections.is_empty()).then(|| FETCH_ADVICE.to_owned())),
         warning: page.missed.map(|missed| {
             format!(
                 "{} has no sample near {}, so another time is shown.",
