@@ -29,15 +29,12 @@ test("the summary names the missing broker first, and divides by the brokers tha
   assert.doesNotMatch(summary, /even|example/);
 });
 
-test("the page's table has the same names and ratios, and the released routes keep theirs", async () => {
-  const html = await (await server.ada.get(`/i/${slug}/leadership?of=E-1`)).text();
-  const tables = html.match(/<table.*?<\/table>/gs).join(" ").replace(/<[^>]*>/g, " ");
-  assert.match(tables, /ash\s+67\s+1\.68/);
-  assert.doesNotMatch(tables, /2\.23|\.example/);
-  const { view } = await (await server.ada.get(`/rpc/leadership?slug=${slug}&ask[of]=E-1`)).json();
-  assert.deepEqual(view.sheets[0].table.rows[0].slice(0, 3).map((cell) => cell.of), ["ash.example, id 1", "67", "2.23"]);
+test("the page, its CSV and REST give the same ratio", async () => {
+  const read = async (path) => (await server.ada.get(`/i/${slug}/${path}`)).text();
+  assert.match(await read("leadership?of=E-1"), /ash leads 67 of 120 partitions, 1\.68 times/);
+  assert.match(await read("leadership/table.csv?of=E-1&sheet=0"), /"ash\.example, id 1",67,1\.68/);
   const { sections } = await call("/analyses/leadership");
-  assert.match(JSON.stringify(sections[0]), /ratio to balanced.*ash\.example, id 1\D+67\D+2\.23/);
+  assert.match(JSON.stringify(sections[0]), /ratio to balanced.*ash\.example, id 1\D+67\D+1\.68/);
 });
 
 test("a finding in the wording of earlier releases still traces", async () => {

@@ -77,7 +77,7 @@ test("a cluster with a slow follower", async (context) => {
     const only = 'env="prod",instance=~".+"';
     // The process is over three minutes old at these times, and its idle ratio is still 0.
     for (const clock of ["07:07:50", "07:08:07"]) {
-      const { stateOf } = await incident.take({ what: "overview", to: time(clock), only });
+      const { stateOf } = await incident.take({ to: time(clock), only });
       assert.equal(stateOf("kafka-2"), "starting", clock);
     }
     assert.equal((await readDialog(incident.slug, "leadership")).only, only);

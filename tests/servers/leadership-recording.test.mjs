@@ -18,6 +18,10 @@ const STATES = [
   ["23:41:50.5", [28, 30, 27, 119]],
   ["23:47:57", [0, 43, 33, 128]],
 ];
+const SCRAPED = `(up or label_replace(scrape_duration_seconds, "unit", "seconds", "", "")) and on (job) (group by (job) (last_over_time(kafka_server_replicamanager_leadercount[1h])))`;
+const countScrapes = (how, name) => `label_replace(${how}_over_time(up[30s]), "scrapes", "${name}", "", "")`;
+/** The query for scrape health that earlier releases stored. */
+const SCRAPES_QUERY = `${SCRAPED} or (${countScrapes("count", "total")} or ${countScrapes("sum", "succeeded")}) and on (job) (${SCRAPED})`;
 const leadersAt = (at) => STATES.findLast(([since]) => secs(since) <= at)[1];
 const scrapes = (await readFile(`${RECORDING}/scrapes.tsv`, "utf8")).trim().split("\n").slice(1).map((line) => line.split("\t"));
 
@@ -35,8 +39,9 @@ function assertRightOrWithheld(page, at) {
   if (page.hasTotal) {
     const expected = leadersAt(secs(page.ask.at.slice(11, 19)));
     assert.deepEqual(page.leaders, expected, message);
-    // The released field counts the missing brokers too.
-    assert.deepEqual(page.ratios, expected.map((led) => Number((led / 51).toFixed(2))), message);
+    // A broker that is down has no share.
+    const share = 204 / expected.filter((led) => led > 0).length;
+    page.ratios.forEach((ratio, index) => assert.ok(expected[index] === 0 ? !ratio : Math.abs(ratio - expected[index] / share) < 0.0051, message));
     assert.match(page.said, new RegExp(`broker-24\\S* leads ${expected[3]} of 204 partitions`));
   } else {
     assert.ok(!hasFullData(at), message);
@@ -71,8 +76,9 @@ test("leadership on the Kafka recording", async (context) => {
     const { slug, take } = await openIncident(server);
     await take({ to: time("23:39:00") });
     const page = await take({ to: time("23:45:00") });
-    assert.deepEqual([page.said, page.sheets], ["E-2 has no leader data for 24 Dec 2026 23:45:00 UTC.", []]);
-    assert.equal((await server.ada.answered(slug, "E-2")).what.run.progress.answered.summary.outcome, "no_data");
+    const [, id] = page.said.match(/^(E-\d+) has no leader data for 24 Dec 2026 23:45:00 UTC\.$/) ?? assert.fail(page.said);
+    assert.deepEqual(page.sheets, []);
+    assert.equal((await server.ada.answered(slug, id)).what.run.progress.answered.summary.outcome, "no_data");
   });
 
   await context.test("the overview's card withholds the even share and labels missing brokers", async () => {
@@ -91,21 +97,22 @@ test("leadership on the Kafka recording", async (context) => {
 
   await context.test("the overview's page gets no chart that the lanes replace, and the released route keeps it", async () => {
     const { slug, take } = await openIncident(server);
-    await take({ to: time("23:39:00") });
+    const { of } = (await take({ to: time("23:39:00") })).ask;
     async function listCharts(parameters) {
       const { view } = await (await server.ada.get(`/rpc/overview-screen?slug=${slug}${parameters}`)).json();
       assert.match(readLeadership(view.room).lanes, /broker-24/);
       return view.dashboard.charts.cards.map(({ links }) => links.pin.evidence);
     }
-    assert.deepEqual([await listCharts(""), await listCharts("&only_shown=true")], [["E-1"], []]);
-    await server.ada.send("pin-chart", { slug, evidence: "E-1", pinned: "true" });
-    assert.deepEqual(await listCharts("&only_shown=true"), ["E-1"]);
+    assert.deepEqual([await listCharts(""), await listCharts("&only_shown=true")], [[of], []]);
+    await server.ada.send("pin-chart", { slug, evidence: of, pinned: "true" });
+    assert.deepEqual(await listCharts("&only_shown=true"), [of]);
   });
 
   await context.test("failed scrapes are counted per broker, also with a step longer than their interval", async () => {
-    const { take } = await openIncident(server);
+    const { slug, take, show } = await openIncident(server);
     await take(WHOLE);
-    const { sheets } = await take({ what: "scrapes", from: time("22:00:00"), to: time("23:59:00") });
+    await server.ada.run(slug, { stream: "prometheus", language: "promql", text: SCRAPES_QUERY, from: time("22:00:00"), to: time("23:59:00"), step: "30" });
+    const { sheets } = await show();
     assert.deepEqual(sheets.at(-1).table.rows.map((row) => row[1].of), [35, 16, 21, 19].map((failed) => `${failed} of 133 scrapes failed`));
   });
 
@@ -119,7 +126,7 @@ test("leadership on the Kafka recording", async (context) => {
 
   await context.test("a restart is not a stall, and the convoy's broker is named only during the convoy", async () => {
     const { take, show } = await openIncident(server);
-    await take({ what: "overview", ...WHOLE });
+    await take(WHOLE);
     const at = (clock) => show({ at: time(clock) });
     assert.match((await at("23:39:00")).said, /even share\. No stall shows/);
     // Its BrokerState already says that it runs, but its signals are still those of a cold start.
@@ -135,16 +142,15 @@ test("leadership on the Kafka recording", async (context) => {
   await context.test("an instant reading carries its own baseline, uptime and trend", async () => {
     for (const [clock, broker, state] of [["23:41:55", "23", "no baseline"], ["23:45:25", "24", "elevated"], ["23:47:00", "24", "recovering"]]) {
       const { take } = await openIncident(server);
-      await take({ to: time(clock) });
-      assert.equal((await take({ what: "follower", to: time(clock) })).stateOf(`broker-${broker}`), state);
+      assert.equal((await take({ to: time(clock) })).stateOf(`broker-${broker}`), state);
     }
   });
 
   await context.test("the post-mortem draws an even share only where the total is known", async () => {
     for (const [clock, expected] of [["23:39:00", ["Even share 51"]], ["23:48:00", null]]) {
       const { slug, take } = await openIncident(server);
-      await take({ to: time(clock) });
-      await server.ada.send("pin", { slug, id: "E-1", pinned: "true" });
+      const { ask } = await take({ to: time(clock) });
+      await server.ada.send("pin", { slug, id: ask.of, pinned: "true" });
       const html = await (await server.ada.get(`/i/${slug}/post-mortem.html`)).text();
       assert.match(html, /<svg[^]*broker-24/);
       assert.deepEqual(html.match(/Even share \d+/g)?.slice(0, 1) ?? null, expected);

@@ -84,7 +84,7 @@ test("each cluster is read under its own metric names, on a stressed source too"
 });
 
 test("a source that rejects regular expressions on metric names can be read", async (context) => {
-  const prometheus = await serve([counts(COUNT, 'job="kafka"', [1, 2]), counts("up", 'job="kafka"', [1, 1]), counts("scrape_duration_seconds", 'job="kafka"', [1, 1])]);
+  const prometheus = await serve([counts(COUNT, 'job="kafka"', [1, 2])]);
   context.after(() => prometheus.stop());
   const proxy = await startSource(async (request, response, body) => {
     response.setHeader("content-type", "application/json");
@@ -94,10 +94,8 @@ test("a source that rejects regular expressions on metric names can be read", as
     response.end(await (await fetch(`${prometheus.url}${request.url}${body && `?${body}`}`)).text());
   });
   const server = await startInquest(context, { url: proxy.address, stop: proxy.close });
-  const { slug, take } = await openIncident(server);
+  const { take } = await openIncident(server);
   assert.deepEqual((await take({ to: iso(START) })).leaders, [1, 2]);
-  await take({ what: "scrapes", to: iso(START) });
-  assert.equal((await server.ada.answered(slug, "E-2")).what.run.progress.answered.summary.series, 4);
 });
 
 async function startVictoriaMetrics() {

@@ -141,7 +141,7 @@ impl Loader<'_> {
         Ok(text)
     }
 
-    /// How much of the whole cluster the broker leads that leads most of the chosen partitions.
+    /// How much of the whole cluster a broker leads that has more than its share of the chosen partitions.
     pub(super) async fn compare_with_cluster(
         &self,
         analysis: &ClusterAnalysis,
@@ -150,8 +150,8 @@ impl Loader<'_> {
     ) -> Option<String> {
         analysis.population.as_ref()?;
         let (chosen, shown_at) = (&analysis.snapshot.distribution, analysis.snapshot.at);
-        let totals = chosen.totals().filter(|totals| !totals.is_even())?;
-        let (broker, _) = *totals.by_load().first()?;
+        let totals = chosen.totals()?;
+        let (broker, _) = *totals.by_load().first().filter(|(_, led)| totals.is_skewed(*led))?;
         let is_near = |at: &Micros| at.secs().abs_diff(shown_at.secs()) <= SAME_TIME_SECS;
         // Imported output may list only some topics.
         let covers_time = |id: &EvidenceId| {
