@@ -97,7 +97,7 @@ test("both servers answer alike whatever Inquest asks in a drill", async (contex
   });
 
   await step("the queries of the Kafka pages", async () => {
-    await send("take-leadership", { with_placement: "true", ...WINDOW });
+    for (const topics of ["*", "core.events", "group:replicator-1"]) await send("take-leadership", { topics, with_placement: "true", ...WINDOW });
     await send("take-queue-map", { ...WINDOW, ...HEALTHY });
     await send("query-consumer-groups", WINDOW);
   });

@@ -35,6 +35,7 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/servers/leadership-dropped-scrapes.test.mjs",
             "tests/servers/leadership-recording.test.mjs",
             "tests/servers/leadership-sources.test.mjs",
+            "tests/servers/placement-figures.test.mjs",
             "tests/servers/transfer.test.mjs",
             "tests/servers/verdicts-recordings.test.mjs",
             "tests/servers/shared-storage.test.mjs",
