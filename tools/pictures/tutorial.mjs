@@ -6,7 +6,6 @@ import { chooseFromMenu, replaceQuery, sendQuery } from "../../tests/browser/ui.
 /** @typedef {{ skipMeasuring(): Promise<void> }} Clock skips the minutes in which an action is measured */
 
 const FINDING = "What does this result show?";
-const PARTITIONS_PER_MEMBER = "count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) (kafka_consumergroup_members)";
 
 /** @type {Record<string, (you: Visitor, clock: Clock) => Promise<void>>} */
 export const TUTORIAL = {
@@ -25,17 +24,24 @@ export const TUTORIAL = {
 
   async "Read the leadership chart"(you) {
     await you.open("Kafka");
-    await you.see("Blocked", you.main.getByRole("region", { name: "Partitions led" }));
+    const card = you.main.getByRole("region", { name: "Partitions led" });
+    await you.see("Blocked", card);
+    await you.choose("Partitions of", "another consumer group", card);
+    await you.fill("Consumer group", "replicator-1", card);
+    await you.click("Show", card);
+    await you.see("4,742 partitions of the group replicator-1", card);
+    await you.see("Partitions by leader");
+    await you.see("from broker-", you.main.getByRole("region", { name: "Partitions by leader" }));
     await you.click("Record as a finding");
     await you.recordFinding("F-3", you.dialog);
   },
 
   async "Query the metrics"(you) {
     await you.open("Metrics");
-    const result = await runQuery(you, PARTITIONS_PER_MEMBER);
-    await you.fill(FINDING, "One member of each replication group fetches 7,442 partitions.", result);
-    await you.see("7,442 could not be traced", result);
-    await you.fill(FINDING, "One member of each replication group fetches 4,742 partitions.", result);
+    const result = await runQuery(you, "kafka_consumergroup_members");
+    await you.fill(FINDING, "search-indexer has 51 members, but each replication group has only one.", result);
+    await you.see("51 could not be traced", result);
+    await you.fill(FINDING, "search-indexer has 15 members, but each replication group has only one.", result);
     await you.see("Found in the cited evidence", result);
     await you.takePicture("evidence", you.main, result);
     await you.check("supports", result);

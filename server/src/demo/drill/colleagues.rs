@@ -71,9 +71,9 @@ async fn find_slow_broker(on_call: &Colleague<'_>) -> Result<(), ApiError> {
     on_call.hand_over(METRICS, Some(COORDINATOR)).await?;
     let question = Command::Question(QuestionCommand::Ask {
         stream: METRICS.into(),
-        text: "Does any consumer group fetch thousands of partitions with one member? Try this: \
-               `count by (consumergroup) (kafka_consumergroup_lag) / sum by (consumergroup) \
-               (kafka_consumergroup_members)`"
+        text: "Does any consumer group fetch thousands of partitions with one member? I suspect \
+               replicator-1. The Kafka page can show its partitions, and \
+               `kafka_consumergroup_members` counts its members."
             .to_owned(),
         window: None,
         component: None,
