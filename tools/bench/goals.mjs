@@ -57,6 +57,8 @@ export const GOALS = {
   leadershipReadingMs: under(500),
   leadershipReadingKb: under(100),
   leadershipDrawingMs: under(150),
+  leadershipPageCpuMs: under(300),
+  chosenReadingRatio: atMost(2),
   largeInputMib: under(512),
 
   instantQueryRatio: under(0.8),

@@ -1,4 +1,5 @@
 // An open wall follows the leadership of a large Kafka cluster on a real Prometheus. The wall is no browser, but sends its polls.
+// A second cluster also has kafka_exporter, and shows what the Leadership page and an alert's partitions cost.
 //
 // Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node tools/bench/leadership.mjs
 
@@ -10,11 +11,16 @@ import { until } from "../../tests/browser/desk.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
 import { describeSource } from "../../tests/support/alerts.mjs";
+import { fetchPartitions, loadLivePlacement } from "../../tests/support/placement.mjs";
 import { startRelay } from "../../tests/support/relay.mjs";
+import { loadRoom, readLeadership } from "../../tests/support/room.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
+import { LAGGING_GROUP, serveLargeCluster } from "./large-cluster.mjs";
+import { readCpuSeconds } from "./usage.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
 /** @typedef {{ query: string | null, bytes: number }} Relayed */
+/** @typedef {Awaited<ReturnType<typeof serveLargeCluster>>} LargeCluster */
 
 const BROKERS = 100;
 const PARTITIONS = 200_000;
@@ -28,6 +34,11 @@ const ZOOMED_SECS = 1_800;
 const AFTERMATH_SECS = 120;
 /** Only the headline of a skew that still lasts says this. */
 const SKEW = "leads no partitions";
+const EXPORTED_PARTITIONS = 30_000;
+/** The overview is watched for this many readings, and its cost is their mean. */
+const WATCHED_READINGS = 4;
+/** The CPU clock ticks every 10 ms, so a page's cost is the mean of several loads. */
+const PAGE_LOADS = 3;
 
 /**
  * @param {number} election the time of the first scrape after it, in seconds
@@ -89,8 +100,81 @@ async function watchElection({ ada }, requests, election, report) {
   report("queries while nobody looks", countQueries() - sent, `in ${2 * READING_SECS} s`, GOALS.unwatchedQueries);
 }
 
+/**
+ * What a live reading of the overview costs Prometheus, once the first has fetched the history.
+ * @param {LargeCluster} cluster
+ * @param {string} slug
+ * @param {string} headline a part of what the overview must say
+ */
+async function measureOverview({ server, prometheus, counter }, slug, headline) {
+  const isLive = async () => {
+    const shown = readLeadership(await loadRoom(server.ada, slug)).headline;
+    return shown.includes(headline) && !shown.includes("As of");
+  };
+  await until("the first reading", isLive, 120_000);
+  const watch = async (/** @type {number} */ secs) => {
+    for (const end = Date.now() + secs * 1000; Date.now() < end; await setTimeout(WALL_POLL_MS)) assert.ok(await isLive());
+  };
+  // The period starts halfway between two readings, so that it has a whole number of them.
+  await watch(READING_SECS / 2);
+  const [samples, cpuSecs] = [counter.samples, await readCpuSeconds([prometheus.pid])];
+  await watch(WATCHED_READINGS * READING_SECS);
+  return {
+    samples: (counter.samples - samples) / WATCHED_READINGS,
+    cpuMs: (1000 * ((await readCpuSeconds([prometheus.pid])) - cpuSecs)) / WATCHED_READINGS,
+  };
+}
+
+/**
+ * Loads the Leadership page with `params`, which must list partitions of the broker that took over.
+ * @param {LargeCluster} cluster
+ * @param {string} slug
+ * @param {Record<string, string>} params
+ * @param {Report} report
+ * @returns {Promise<void>}
+ */
+async function measurePage({ server }, slug, params, report) {
+  async function measureLoads(/** @type {number} */ loads) {
+    const before = await readCpuSeconds([server.pid]);
+    for (let load = 0; load < loads; load += 1) {
+      const page = await (await server.ada.get(`/i/${slug}/leadership?${new URLSearchParams(params)}`)).text();
+      assert.match(page, /Partitions by leader.*main-kafka-1.*topic-0-\d/s, "the page lists no partitions");
+    }
+    return (1000 * ((await readCpuSeconds([server.pid])) - before)) / loads;
+  }
+  report("Inquest's CPU for the first load", await measureLoads(1), "ms", GOALS.leadershipPageCpuMs);
+  report("for a later load", await measureLoads(PAGE_LOADS), "ms", GOALS.leadershipPageCpuMs);
+}
+
+/** @type {(cluster: LargeCluster, report: Report) => Promise<void>} */
+async function measurePartitions(cluster, report) {
+  const { ada } = cluster.server;
+  /** @type {(subject: string) => Report} */
+  const reportOn = (subject) => (what, ...figure) => report(`${subject}: ${what}`, ...figure);
+  const plainSlug = await cluster.openByHand();
+  const plain = await measureOverview(cluster, plainSlug, EXPORTED_PARTITIONS.toLocaleString("en"));
+  const slug = await cluster.openFromAlert();
+  const chosen = await measureOverview(cluster, slug, `of the group ${LAGGING_GROUP}`);
+  for (const [subject, { samples, cpuMs }] of Object.entries({ "the cluster": plain, "the alert's group": chosen })) {
+    report(`the overview's reading of ${subject}`, samples, "samples");
+    report(`Prometheus's CPU for the overview's reading of ${subject}`, cpuMs, "ms");
+  }
+  report("the samples of the alert's group against those of the cluster", chosen.samples / plain.samples, "times", GOALS.chosenReadingRatio);
+
+  await loadLivePlacement(ada, slug);
+  await measurePage(cluster, slug, {}, reportOn("the live page of the alert's group"));
+  for (const topics of [`group:${LAGGING_GROUP}`, "*", "group:mirror"]) {
+    const [start, samples] = [performance.now(), cluster.counter.samples];
+    const params = await fetchPartitions(ada, plainSlug, { topics }, { from: "now-50m", to: "now" });
+    const reportPage = reportOn(`the stored page of ${topics}`);
+    reportPage("fetching", (performance.now() - start) / 1000, "s");
+    reportPage("Prometheus reads", (cluster.counter.samples - samples) / 1e6, "million samples");
+    await measurePage(cluster, plainSlug, params, reportPage);
+  }
+}
+
 /** @type {(report: Report) => Promise<void>} */
-export async function measureLeadership(report) {
+async function measureElection(report) {
   const election = Math.floor(Date.now() / 1000) + ELECTION_DELAY_SECS;
   const prometheus = await serveSamples(generateSamples(election));
   const relay = await startRelay(prometheus.url);
@@ -102,6 +186,17 @@ export async function measureLeadership(report) {
     await server?.stop();
     relay.close();
     await prometheus.stop();
+  }
+}
+
+/** @type {(report: Report) => Promise<void>} */
+export async function measureLeadership(report) {
+  await measureElection(report);
+  const cluster = await serveLargeCluster(BROKERS, EXPORTED_PARTITIONS);
+  try {
+    await measurePartitions(cluster, (what, ...figure) => report(`${BROKERS} brokers and ${EXPORTED_PARTITIONS} partitions: ${what}`, ...figure));
+  } finally {
+    await cluster.stop();
   }
 }
 
