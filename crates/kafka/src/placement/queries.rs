@@ -3,7 +3,7 @@
 use crate::queries::add_label;
 use crate::{LeadershipMetric, PartitionChoice, QueryFilter, query_for};
 use evidence::query::promql::quote;
-use evidence::query::{Query, QuerySpec};
+use evidence::query::{PLACEMENT_LABEL, Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window, default_step};
@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
-const PART_LABEL: &str = "inquest_placement";
 pub(super) const BROKER_LABEL: &str = "broker";
 const PARTITION: &str = "(topic, partition)";
 
@@ -77,18 +76,18 @@ impl Part {
     }
 
     pub fn of(series: &Series) -> Option<Self> {
-        let name = series.label(PART_LABEL)?;
+        let name = series.label(PLACEMENT_LABEL)?;
         Self::ALL.into_iter().find(|part| part.name() == name)
     }
 
     fn tag(self, vector: &str) -> String {
-        add_label(vector, PART_LABEL, self.name())
+        add_label(vector, PLACEMENT_LABEL, self.name())
     }
 }
 
 /// Such a result is neither a count of leaders nor the lag of consumer groups.
 pub fn is_placement_query(text: &str) -> bool {
-    text.contains(PART_LABEL)
+    text.contains(PLACEMENT_LABEL)
 }
 
 /// A metric of kafka_exporter that a choice needs, and the source lacks.
@@ -187,6 +186,11 @@ impl PlacementQueries {
             series: &self.matchers,
         };
         query_for(LeadershipMetric::Leaders, &self.names, only).unwrap_or_default()
+    }
+
+    /// The leader of each chosen partition.
+    pub(crate) fn write_leaders(&self, census: &Census) -> String {
+        Vectors { queries: self, pattern: self.narrow_topics(census), modifier: "" }.write_leaders()
     }
 
     /// A range query whose last step is the end of `window`. It has fewer steps the larger the
