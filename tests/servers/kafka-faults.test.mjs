@@ -82,7 +82,9 @@ test("four recorded faults", async (context) => {
   await context.test("a single stopped partition is named", async () => {
     await replay.playUntil(at("18:09:42"));
     const poison = await openIncident(replay, at("18:06:04"));
-    assert.match(describe(await poison.readAt(at("18:09:42"), "consumer_groups")), /partition shipments-3 has \d+.*On shipments-3, where label-printer lags, .* have stood still since/);
+    const groups = describe(await poison.readAt(at("18:09:42"), "consumer_groups"));
+    assert.match(groups, /partition shipments-3 has \d+.*that rose by (5\d|6\d) s a minute.*On shipments-3, where label-printer lags, .* have stood still since/);
+    assert.doesNotMatch(groups, /are led by/);
   });
 
   const alert = replay.follow([{ at: at("18:21:03"), body: JSON.parse(await sample("kafka-strimzi/alert-3.json")) }]);

@@ -46,6 +46,6 @@ export async function checkFirstScreen(server, { titles, playbook }) {
 
   const { leads: html } = await loadRoom(server.ada, server.slug);
   for (const { page } of own) assert.ok(html.includes(`href="/i/${server.slug}/${page.replaceAll("&", "&amp;")}"`), page);
-  assert.doesNotMatch(html + leads.caution, /within noise|before the last outage|analyses are incomplete/);
+  assert.doesNotMatch(html + leads.caution, /are led by|within noise|before the last outage|analyses are incomplete/);
   return { lines, text: html.replaceAll(/<[^>]+>/g, "") };
 }

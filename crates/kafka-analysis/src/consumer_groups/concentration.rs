@@ -45,9 +45,7 @@ struct Load {
 struct Row<'a> {
     leader: &'a str,
     topic: &'a str,
-    lag: f64,
-    is_lagging: bool,
-    writes: Option<f64>,
+    load: Load,
 }
 
 impl Concentration {
@@ -64,15 +62,17 @@ impl Concentration {
         let is_compared =
             |row: &&Row<'_>| flow.topic.as_ref().is_none_or(|topic| topic == row.topic);
         let compared: Vec<&Row<'_>> = rows.iter().filter(is_compared).collect();
-        let leader = find_leader(&compared, !flow.is_partial)?;
-        let sum = |is_wanted: &dyn Fn(&Row<'_>) -> bool| {
-            rows.iter()
-                .filter(|row| is_wanted(row))
-                .fold(Load::EMPTY, |load, row| load.add(row, 0.0))
-        };
-        let (own, total) = (sum(&|row| row.leader == leader), sum(&|_| true));
-        let found =
-            Self { leader: leader.to_owned(), own, total, counts_lagging: !flow.is_partial };
+        let mean_lag = compared.iter().map(|row| row.load.lag).sum::<f64>() / compared.len() as f64;
+        let mut loads: BTreeMap<&str, Load> = BTreeMap::new();
+        for row in &compared {
+            let sum = loads.entry(row.leader).or_insert(Load::EMPTY);
+            *sum = sum.plus(Load { above_mean: u32::from(row.load.lag > mean_lag), ..row.load });
+        }
+        let counts_lagging = !flow.is_partial;
+        let leader = find_leader(&loads, counts_lagging)?;
+        let own = Load::sum(rows.iter().filter(|row| row.leader == leader).map(|row| row.load));
+        let total = Load::sum(rows.iter().map(|row| row.load));
+        let found = Self { leader: leader.to_owned(), own, total, counts_lagging };
         (found.has_most_lagging() || is_most(own.lag, total.lag)).then_some(found)
     }
 
@@ -94,9 +94,8 @@ impl Concentration {
         } else {
             format!("All {} lagging partitions", own.lagging)
         };
-        let share = own.writes.zip(total.writes).map(|(own, total)| own / total);
-        let writes = (share.filter(|share| share.is_finite()))
-            .map(|share| format!(" and {} of the writes", format_share(share)));
+        let writes = own.find_share_of_writes(total);
+        let writes = writes.map(|share| format!(" and {} of the writes", format_share(share)));
         let [lag, total_lag] = [own.lag, total.lag].map(|lag| format_value(lag, ""));
         format!(
             "{partitions} are led by {leader}, with {lag} of {total_lag} lagging messages{}",
@@ -109,14 +108,23 @@ impl Load {
     const EMPTY: Self =
         Self { partitions: 0, lagging: 0, above_mean: 0, lag: 0.0, writes: Some(0.0) };
 
-    fn add(self, row: &Row<'_>, mean_lag: f64) -> Self {
+    fn plus(self, other: Self) -> Self {
         Self {
-            partitions: self.partitions + 1,
-            lagging: self.lagging + u32::from(row.is_lagging),
-            above_mean: self.above_mean + u32::from(row.lag > mean_lag),
-            lag: self.lag + row.lag,
-            writes: self.writes.zip(row.writes).map(|(sum, writes)| sum + writes),
+            partitions: self.partitions + other.partitions,
+            lagging: self.lagging + other.lagging,
+            above_mean: self.above_mean + other.above_mean,
+            lag: self.lag + other.lag,
+            writes: self.writes.zip(other.writes).map(|(own, other)| own + other),
         }
+    }
+
+    fn sum(loads: impl Iterator<Item = Self>) -> Self {
+        loads.fold(Self::EMPTY, Self::plus)
+    }
+
+    /// `None` if some writes are unknown, or if there are none.
+    fn find_share_of_writes(&self, total: &Self) -> Option<f64> {
+        Some(self.writes? / total.writes?).filter(|share| share.is_finite())
     }
 }
 
@@ -135,26 +143,20 @@ fn list_rows<'a>(
     for partition in &group.partitions {
         let Some(lag) = partition.lag else { continue };
         let name = format!("{}-{}", partition.topic, partition.partition);
-        rows.push(Row {
-            leader: leaders.find_name(partition)?,
-            topic: &partition.topic,
+        let load = Load {
+            partitions: 1,
+            lagging: lagging.contains(&name).into(),
             lag: lag.max(0) as f64,
-            is_lagging: lagging.contains(&name),
             writes: writes.get(&name).copied(),
-        });
+            ..Load::EMPTY
+        };
+        rows.push(Row { leader: leaders.find_name(partition)?, topic: &partition.topic, load });
     }
     Some(rows)
 }
 
-fn find_leader<'a>(rows: &[&Row<'a>], counts_lagging: bool) -> Option<&'a str> {
-    let mean_lag = rows.iter().map(|row| row.lag).sum::<f64>() / rows.len() as f64;
-    let mut loads: BTreeMap<&str, Load> = BTreeMap::new();
-    let mut total = Load::EMPTY;
-    for row in rows {
-        let load = loads.entry(row.leader).or_insert(Load::EMPTY);
-        *load = load.add(row, mean_lag);
-        total = total.add(row, mean_lag);
-    }
+fn find_leader<'a>(loads: &BTreeMap<&'a str, Load>, counts_lagging: bool) -> Option<&'a str> {
+    let total = Load::sum(loads.values().copied());
     let is_beyond_chance = |own: &Load, count: fn(&Load) -> u32| {
         let draw = Draw { partitions: total.partitions, drawn: count(&total) };
         let chances = loads.values().map(|load| draw.measure_chance(load.partitions, count(own)));
@@ -168,8 +170,7 @@ fn find_leader<'a>(rows: &[&Row<'a>], counts_lagging: bool) -> Option<&'a str> {
             && is_beyond_chance(own, |load| load.lagging)
     };
     let has_lag = |own: &Load| {
-        let by_writes = own.writes.zip(total.writes).map(|(own, total)| own / total);
-        let expected = by_writes.filter(|share| share.is_finite()).unwrap_or(by_partitions(own));
+        let expected = own.find_share_of_writes(&total).unwrap_or(by_partitions(own));
         // A single lagging partition has some leader anyway.
         own.lagging > 1
             && stands_out(own.lag / total.lag, expected)
