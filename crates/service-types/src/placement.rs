@@ -90,7 +90,7 @@ pub struct LeaderRow {
 }
 
 impl LeaderRow {
-    /// More rows would slow the page down, and the CSV file has them.
+    /// An opened row shows as many as one query fetches. The CSV file has all rows of an import.
     pub const MAX_ROWS: usize = 500;
 }
 

@@ -135,7 +135,8 @@ impl<'a> Listing<'a> {
     fn write_leader(&self, group: &Group<'_>) -> LeaderRow {
         let (leader, step) = (group.leader, self.step);
         let is_open = leader.id == self.ask.leader;
-        let shown = group.partitions.iter().take(if is_open { LeaderRow::MAX_ROWS } else { FOLDED_ROWS });
+        let shown =
+            group.partitions.iter().take(if is_open { LeaderRow::MAX_ROWS } else { FOLDED_ROWS });
         let rows: Vec<PartitionRow> = shown.map(|listed| self.write_partition(listed)).collect();
         let partitions = leader.partitions.get(step);
         let known = if is_open { rows.len() } else { group.partitions.len() };
