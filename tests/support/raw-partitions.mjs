@@ -49,10 +49,15 @@ export async function readSamples(ask, { group, topic, cluster = "" }, from, to)
   };
 }
 
+/** The mean over two minutes. As in Prometheus, nothing counts as written from half an interval into a gap at either end. */
 function computeWrites({ samples }, at) {
   const recent = samples.filter((sample) => at - WRITES_SECS <= sample.at && sample.at <= at);
   const [first, last] = [recent[0], recent.at(-1)];
-  return recent.length < 2 ? null : Math.max(0, last.value - first.value) / (last.at - first.at);
+  if (recent.length < 2) return null;
+  const sampledSecs = last.at - first.at;
+  const interval = sampledSecs / (recent.length - 1);
+  const edges = [first.at - (at - WRITES_SECS), at - last.at].map((secs) => (secs < 1.1 * interval ? secs : interval / 2));
+  return (Math.max(0, last.value - first.value) / sampledSecs) * ((sampledSecs + sum(edges)) / WRITES_SECS);
 }
 
 /** The last broker that led the partition since `since` before the present `leader`, and the first sample of that `leader` afterwards. */
