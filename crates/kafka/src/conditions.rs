@@ -9,7 +9,7 @@ use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A latency is elevated from this multiple of the broker's baseline.
-pub(super) const BASELINE_FACTOR: f64 = 3.0;
+const BASELINE_FACTOR: f64 = 3.0;
 /// Fewer samples give no baseline.
 pub(super) const MIN_BASELINE_SAMPLES: usize = 5;
 /// Consecutive decreases after which a percentile counts as falling.

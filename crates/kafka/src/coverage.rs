@@ -13,8 +13,6 @@ pub struct Coverage {
     pub reporting: Option<usize>,
     /// By broker id. Empty if the evidence does not record its samples.
     pub samples: BTreeMap<String, Samples>,
-    /// Whether the sum equals the controller's partition count.
-    pub matches_controller: bool,
     /// Why the total is unknown, if it is.
     pub shortfall: Option<Shortfall>,
 }

@@ -1,9 +1,7 @@
 //! Compares the brokers' order by leader count with their order by a signal.
 
 use super::brokers::is_same_broker;
-use super::conditions::BASELINE_FACTOR;
 use super::{KnownBrokers, Leadership, Signal};
-use evidence::display::format_share;
 use evidence::values::number::Number;
 
 /// FetchFollower local time up to this is never a stall, in ms.
@@ -44,23 +42,6 @@ impl Judgement {
             Self::Clean => "clean",
             Self::Elevated => "elevated",
             Self::Blocked => "blocked",
-        }
-    }
-
-    /// Describes the signal's limit, if it has one.
-    pub fn rule(signal: &Signal) -> Option<String> {
-        match signal {
-            Signal::FollowerLocalTime => Some(format!(
-                "elevated above {SLOW_FOLLOWER_MS} ms and {BASELINE_FACTOR} times the broker's baseline"
-            )),
-            Signal::ProcessorIdle => Some(format!("blocked below {BUSY_IDLE} idle")),
-            Signal::ProcessorIdlePercent => {
-                Some(format!("blocked below {} idle", format_share(BUSY_IDLE)))
-            }
-            Signal::RequestQueue => Some(format!(
-                "blocked from {FULL_QUEUE} requests, nine tenths of the default of 500"
-            )),
-            Signal::Other(_) => None,
         }
     }
 }

@@ -56,15 +56,12 @@ impl Check<'_> {
         let brokers = counts.brokers.iter_mut().filter(|_| !self.response.is_partial);
         let omitted = brokers.filter_map(|broker| broker.out.take().map(|_| broker.id.clone()));
         let departed = omitted.filter(|_| lists_members).collect();
-        let matches = self.controller_total().map(|total| total == sum(&counts.brokers));
+        let differs = self.controller_total().is_some_and(|total| total != sum(&counts.brokers));
         let samples =
             Samples { age_secs: self.age_secs(CLUSTER), count: self.count(Role::Samples, CLUSTER) };
         let coverage = Coverage {
             samples: counts.brokers.iter().map(|broker| (broker.id.clone(), samples)).collect(),
-            matches_controller: matches == Some(true),
-            shortfall: self
-                .find_defect()
-                .or((matches == Some(false)).then(|| self.explain_mismatch())),
+            shortfall: self.find_defect().or(differs.then(|| self.explain_mismatch())),
             ..Coverage::default()
         };
         let replicas = self.replica_health(self.cluster_count(Role::UnderReplicated));
@@ -95,7 +92,6 @@ impl Check<'_> {
         let coverage = Coverage {
             reporting: Some(brokers.iter().filter(|broker| broker.out.is_none()).count()),
             samples: brokers.iter().map(|broker| (broker.id.clone(), samples(broker))).collect(),
-            matches_controller: total.is_some() && shortfall.is_none(),
             shortfall,
             ..Coverage::default()
         };
