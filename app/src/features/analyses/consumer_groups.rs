@@ -9,6 +9,7 @@ use super::page::{Loaded, follow, read_details};
 use super::panels::{card, chart_columns, finding_button, table_card};
 use crate::features::charts::chart::{Chart, chart_url};
 use crate::features::charts::menu::ChartMenu;
+use crate::ui::analysis_links::write_query;
 use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
@@ -17,7 +18,7 @@ use crate::ui::status::{Tone, empty_state, notice};
 use kafka::PartitionChoice;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
-use leptos_router::location::Url;
+use service_types::analyses::Params;
 use service_types::consumer_groups::{ConsumerGroupsPage, GroupsSnapshot};
 use service_types::error::ApiError;
 use views::chip::Chips;
@@ -90,9 +91,8 @@ fn form(data: RwSignal<ConsumerGroupsPage>) -> AnyView {
 
 fn link_leadership(page: PageContext, choice: &PartitionChoice) -> Option<AnyView> {
     let text = format!("Leaders of {}", choice.group()?);
-    // The server and the browser differ in whether they escape hyphens.
-    let topics = Url::escape(&choice.to_string()).replace("%2D", "-");
-    let url = page.path(&format!("leadership?topics={topics}"));
+    let params = Params([("topics".to_owned(), choice.to_string())].into());
+    let url = page.path(&format!("leadership{}", write_query(&params)));
     Some(view! { <a href=url>{text}</a> }.into_any())
 }
 
