@@ -1,5 +1,6 @@
 //! The queries of a [`Placement`](super::Placement). They read the metrics of kafka_exporter.
 
+use super::NO_LEADER;
 use crate::queries::add_label;
 use crate::{LeadershipMetric, PartitionChoice, QueryFilter, query_for};
 use evidence::query::promql::quote;
@@ -217,7 +218,8 @@ impl PlacementQueries {
 
     fn write_placement(&self, census: &Census, focus: Option<&Focus>) -> String {
         let vectors = Vectors { queries: self, pattern: self.narrow_topics(census), modifier: "" };
-        let leaders = vectors.write_leaders();
+        let mut leaders = vectors.write_leaders();
+        leaders.extend(vectors.write_leaderless().map(|leaderless| format!(" or {leaderless}")));
         let mut parts =
             vec![Part::Partitions.tag(&format!("count_values(\"{BROKER_LABEL}\", {leaders})"))];
         let mut rows = vec![Part::Leader.tag(&leaders)];
@@ -315,6 +317,16 @@ impl Vectors<'_> {
         }
     }
 
+    /// The exporter reports the replicas of an offline partition, but neither its leader nor its lag.
+    fn write_leaderless(&self) -> Option<String> {
+        let mut offline =
+            format!("{} unless on {PARTITION} {}", self.select(REPLICAS)?, self.select(LEADER)?);
+        if let Some(lag) = self.queries.choice.group().and(self.select_lag()) {
+            offline = format!("({offline}) and on (topic) {lag}");
+        }
+        Some(format!("{} * 0 + {NO_LEADER}", merge(&offline)))
+    }
+
     /// An end offset falls when a new leader has a shorter log, which `rate` would take for a reset.
     fn write_writes(&self) -> Option<String> {
         let added = merge(&format!("delta({}[{WRITES_SECS}s])", self.select(END_OFFSET)?));
@@ -359,6 +371,8 @@ impl Vectors<'_> {
             "topk by ({BROKER_LABEL}) ({rows}, {ranked}) \
              or topk by ({BROKER_LABEL}) ({rows}, {ranked} and on {PARTITION} ({has_moved}))"
         );
+        chosen
+            .extend(last.write_leaderless().map(|offline| format!(" or topk({rows}, {offline})")));
         if let Some(Focus { leader, at }) = focus {
             let modifier = format!(" @ {}", at.secs());
             let then = self.at(&modifier);
@@ -401,7 +415,7 @@ mod tests {
     #[test]
     fn a_placement_says_which_partitions_it_has() {
         let focus = Focus { leader: 2, at: Micros::from_secs(600) };
-        let long_pattern = format!("/{}.*/", "a".repeat(490));
+        let long_pattern = format!("/{}.*/", "a".repeat(MAX_PATTERN_BYTES));
         for choice in ["*", "a.b,c", r#"group:a"} or up{"#, &long_pattern] {
             let query = plan(choice, 30_000, Some(&focus));
             let text = query.ask.text();
