@@ -129,7 +129,7 @@ test("the owner of the stream follows any topic", async (context) => {
   });
 
   await context.test("an unknown topic or group gets no other counts", async () => {
-    for (const [topics, words] of [["ordres", "the topic ordres"], ["group:nobody", "the group nobody"]]) {
+    for (const [topics, words] of [["ordres", "the topic ordres"], ["orders,ordres", "the topic ordres"], ["group:nobody", "the group nobody"]]) {
       const { reading, problem } = await loadPage(ada, slug, { topics });
       assert.deepEqual([reading, problem], [null, `metrics has no partitions of ${words}.`]);
     }

@@ -6,7 +6,7 @@
 use super::PresentCounts;
 use crate::brokers::has_address;
 use crate::placement::{Census, PlacementQueries};
-use crate::queries::{LEADER, LeadershipMetric, QueryFilter, Source, query_for};
+use crate::queries::{LEADER, QueryFilter, Source};
 use crate::{KnownBrokers, LeadershipSeries};
 use evidence::reading::{Point, Series};
 use evidence::telemetry::spellings::GroupExporter;
@@ -94,6 +94,11 @@ impl PlacementQueries {
         Some(format!("group by ({}) ({series})", labels.join(", ")))
     }
 
+    /// An instant query with a series for each topic that the census counts.
+    pub fn write_topics(&self, census: &Census) -> String {
+        format!("group by (topic) ({})", self.write_leaders(census))
+    }
+
     /// Whether a metric of kafka_exporter names the topics whose leaders can be counted.
     pub fn names_topics(metric: &str) -> bool {
         metric.ends_with(LEADER)
@@ -107,7 +112,7 @@ impl PlacementQueries {
 
 fn select_members(names: &[String], matchers: &str) -> Option<String> {
     let only = QueryFilter { series: matchers, ..QueryFilter::default() };
-    query_for(LeadershipMetric::Names, names, only)
+    Source { names, only }.select_first("", |name| name.ends_with("kafka_broker_info"))
 }
 
 #[cfg(test)]

@@ -88,7 +88,10 @@ impl Kafka {
                 "Open the page again, and download what it shows.",
             )
         })?;
-        Ok(tabulate_partitions(&live.placement, &live.ask))
+        let mut table = tabulate_partitions(&live.placement, &live.ask);
+        let choice = Some(live.leaders.choice).filter(|choice| *choice != PartitionChoice::Cluster);
+        leadership::annotate_file(&mut table, choice.map(|choice| choice.describe()).as_deref());
+        Ok(table)
     }
 
     async fn read_live_partitions(

@@ -144,13 +144,29 @@ impl Attempt<'_> {
             return Err(if self.reading.content.is_some() {
                 describe_silence()
             } else {
-                self.note_lack(&format!("partitions of {}", choice.describe()))
+                self.note_unknown(choice)
             });
         };
+        if let PartitionChoice::Topics(names) = choice
+            && names.len() > 1
+        {
+            // The census finds partitions even if only one of the topics exists.
+            let mut unknown = names.clone();
+            for series in self.send_instant(queries.write_topics(&census)).await? {
+                unknown.remove(series.label("topic").unwrap_or_default());
+            }
+            if !unknown.is_empty() {
+                return Err(self.note_unknown(&PartitionChoice::Topics(unknown)));
+            }
+        }
         let placement = queries.plan(&census, self.find_history(), MAX_POINTS, None);
         let texts = format!("{} {}", queries.write_counts(&census), placement.ask.text());
         self.reading.names.retain(|name| texts.contains(name));
         Ok(census)
+    }
+
+    fn note_unknown(&mut self, choice: &PartitionChoice) -> String {
+        self.note_lack(&format!("partitions of {}", choice.describe()))
     }
 
     async fn count_leaders(
