@@ -20,7 +20,7 @@ export function askPrometheus(url) {
  * Reads the samples from `from` to `to` of the partitions that a `group` reads, of a `topic`, or else of all.
  * `cluster` holds the matchers of one cluster.
  */
-export async function readSamples(ask, { group, topic, cluster = "" }, from, to) {
+async function readSamples(ask, { group, topic, cluster = "" }, from, to) {
   async function read(name, matcher, start) {
     const result = await ask(`${name}{${[cluster, matcher].filter(Boolean)}}[${Math.ceil(to - start) + LOOKBACK_SECS}s]`, to);
     return result.map(({ metric, values }) => ({ labels: metric, samples: values.map(([at, value]) => ({ at, value: Number(value) })) }));
@@ -29,17 +29,18 @@ export async function readSamples(ask, { group, topic, cluster = "" }, from, to)
   const partitions = new Map();
   function add(key, series) {
     const name = `${series.labels.topic}-${series.labels.partition}`;
-    if (!partitions.has(name)) partitions.set(name, { name, leader: [], inSync: [], replicas: [], offset: [], lag: [] });
+    if (!partitions.has(name)) partitions.set(name, { name, topic: series.labels.topic, leader: [], inSync: [], replicas: [], offset: [], lag: [] });
     partitions.get(name)[key].push(series);
   }
   for (const [key, name] of Object.entries(METRICS)) {
-    for (const series of await read(`kafka_topic_partition_${name}`, ofTopic, key === "leader" ? from : to)) add(key, series);
+    for (const series of await read(`kafka_topic_partition_${name}`, ofTopic, ["leader", "replicas"].includes(key) ? from : to)) add(key, series);
   }
   for (const series of await read("kafka_consumergroup_lag", group ? `consumergroup="${group}"` : ofTopic, to)) add("lag", series);
   const scrapes = new Map((await read("up", "", from)).map(({ labels, samples }) => [labels.instance, samples]));
   const brokers = await read("kafka_broker_info", "", from);
   return {
-    partitions: [...partitions.values()].filter(({ lag }) => !group || lag.length > 0),
+    group,
+    partitions: [...partitions.values()],
     names: new Map(brokers.map(({ labels }) => [labels.id, labels.address.split(/[.:]/)[0]])),
     /** A sample holds until its target is scraped again. */
     findValue({ labels, samples }, at) {
@@ -60,22 +61,34 @@ function computeWrites({ samples }, at) {
   return (Math.max(0, last.value - first.value) / sampledSecs) * ((sampledSecs + sum(edges)) / WRITES_SECS);
 }
 
+/** The leader at each scrape. Of an offline partition, the exporter reports only the replicas. */
+function listLeaders({ leader, replicas }) {
+  const offline = replicas.flatMap(({ samples }) => samples.map(({ at }) => [at, NO_LEADER]));
+  const led = leader.flatMap(({ samples }) => samples.map(({ at, value }) => [at, value]));
+  return [...new Map([...offline, ...led])].map(([at, value]) => ({ at, value })).sort((one, other) => one.at - other.at);
+}
+
 /** The last broker that led the partition since `since` before the present `leader`, and the first sample of that `leader` afterwards. */
-function findMove({ samples }, leader, since, at) {
+function findMove(samples, leader, since, at) {
   const start = Math.max(0, samples.findLastIndex((sample) => sample.at <= since));
   const seen = samples.slice(start).filter((sample) => sample.at <= at);
   const former = seen.findLast(({ value }) => value !== leader && value !== NO_LEADER);
   return former && { from: String(former.value), at: seen.find((sample) => sample.at > former.at && sample.value === leader).at };
 }
 
-/** Each partition that the exporter reports at `at`, with its last `move` since `since`. */
-export function computePartitions({ partitions, findValue }, at, since) {
+/** Each chosen partition that the exporter reports at `at`, with its last `move` since `since`. */
+function computePartitions({ group, partitions, findValue }, at, since) {
   const findCurrent = (list) => list.map((series) => findValue(series, at)).find((value) => value !== null) ?? null;
-  const reported = partitions.filter(({ leader }) => findCurrent(leader) !== null);
+  const findLeader = ({ leader, replicas }) => findCurrent(leader) ?? (findCurrent(replicas) && NO_LEADER);
+  const hasLag = ({ lag }) => findCurrent(lag) !== null;
+  // An offline partition has no lag, so only its topic tells whether the group reads it.
+  const topics = new Set(partitions.filter(hasLag).map(({ topic }) => topic));
+  const isChosen = (partition) => !group || (findLeader(partition) === NO_LEADER ? topics.has(partition.topic) : hasLag(partition));
+  const reported = partitions.filter((partition) => findLeader(partition) !== null && isChosen(partition));
   return reported.map(({ name, leader, inSync, replicas, offset, lag }) => ({
     name,
-    leader: String(findCurrent(leader)),
-    move: findMove(leader[0], findCurrent(leader), since, at),
+    leader: String(findLeader({ leader, replicas })),
+    move: findMove(listLeaders({ leader, replicas }), findLeader({ leader, replicas }), since, at),
     inSync: findCurrent(inSync),
     replicas: findCurrent(replicas),
     writes: offset.length > 0 ? computeWrites(offset[0], at) : null,
@@ -106,11 +119,11 @@ function assertPartition(row, expected, { names }, stepSecs) {
 }
 
 /** Where only some partitions were fetched, a leader's moves are its net change. */
-function assertMoves(row, partitions, samples, { since }, stepSecs) {
+function assertMoves(row, partitions, earlier, stepSecs) {
   const own = partitions.filter(({ leader }) => leader === row.id);
   const [, change, direction] = row.moved.replaceAll(",", "").match(/^(\d+) (more|fewer) than at/) ?? [];
   if (change) {
-    const before = computePartitions(samples, since / 1e6, since / 1e6).filter(({ leader }) => leader === row.id);
+    const before = earlier.filter(({ leader }) => leader === row.id);
     return assert.equal(Number(change) * (direction === "more" ? 1 : -1), own.length - before.length, row.name);
   }
   const moves = { came: own.filter(({ move }) => move), left: partitions.filter(({ move }) => move?.from === row.id) };
@@ -126,6 +139,7 @@ export async function assertTable(table, ask, choice, stepSecs) {
   const [at, since] = [table.at / 1e6, (table.since ?? table.at) / 1e6];
   const samples = await readSamples(ask, choice, since, at);
   const partitions = computePartitions(samples, at, since);
+  const earlier = computePartitions(await readSamples(ask, choice, since, since), since, since);
   assert.ok(partitions.length > 0, `the exporter has no partitions at ${toClock(at)}`);
   assert.deepEqual(partitions.filter(({ leader }) => !table.leaders.some(({ id }) => id === leader)), [], "a leader is missing");
   for (const row of table.leaders) {
@@ -134,10 +148,10 @@ export async function assertTable(table, ask, choice, stepSecs) {
     assert.equal(row.name, row.id === String(NO_LEADER) ? "No leader" : samples.names.get(row.id));
     assert.equal(row.partitions, own.length, what);
     assert.equal(row.rows.length + row.folded + row.unfetched, own.length, what);
-    for (const figure of ["writes", "lag"]) {
+    for (const figure of row.id === String(NO_LEADER) ? [] : ["writes", "lag"]) {
       assertClose(row[figure], own.length > 0 ? sum(own.map((partition) => partition[figure])) : 0, `the ${figure} of ${what}`);
     }
-    assertMoves(row, partitions, samples, table, stepSecs);
+    assertMoves(row, partitions, earlier, stepSecs);
     for (const listed of row.rows) {
       assertPartition(listed, own.find(({ name }) => name === listed.name) ?? assert.fail(`${listed.name} is not led by ${what}`), samples, stepSecs);
     }
