@@ -40,7 +40,7 @@ export const TUTORIAL = {
     await you.open("Metrics");
     const result = await runQuery(you, "kafka_consumergroup_members");
     await you.fill(FINDING, "search-indexer has 51 members, but each replication group has only one.", result);
-    await you.see("51 could not be traced", result);
+    await you.see("51 differs from the cited evidence", result);
     await you.fill(FINDING, "search-indexer has 15 members, but each replication group has only one.", result);
     await you.see("Found in the cited evidence", result);
     await you.takePicture("evidence", you.main, result);
