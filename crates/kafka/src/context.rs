@@ -9,7 +9,14 @@ use std::collections::BTreeMap;
 pub(super) const CLUSTER: &str = "";
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Context(BTreeMap<String, BTreeMap<Role, BTreeMap<Micros, f64>>>);
+pub(super) struct Context(BTreeMap<String, BTreeMap<Role, Vec<Sample>>>);
+
+/// A list of these is in time order. A large cluster has over 100,000, which a map is slow to take in.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Sample {
+    at: Micros,
+    value: f64,
+}
 
 impl Context {
     /// Keeps the largest value where a broker has several series, as a pod has after a restart.
@@ -17,17 +24,14 @@ impl Context {
         let mut context = Self::default();
         for (role, one) in series.iter().filter_map(|one| Some((Role::of(one)?, one))) {
             let broker = broker_label.and_then(|label| one.label(label)).unwrap_or(CLUSTER);
-            let values = context.0.entry(broker.to_owned()).or_default().entry(role).or_default();
-            let samples = one.points.iter().map(|point| (point.at, point.value.value()));
-            let samples = samples.filter(|(_, value)| value.is_finite());
-            if values.is_empty() {
-                // Building a map from ordered samples is several times faster than inserting them.
-                *values = samples.collect();
-                continue;
-            }
-            for (at, value) in samples {
-                values.entry(at).and_modify(|other| *other = other.max(value)).or_insert(value);
-            }
+            let samples = context.0.entry(broker.to_owned()).or_default().entry(role).or_default();
+            let read =
+                one.points.iter().map(|point| Sample { at: point.at, value: point.value.value() });
+            samples.extend(read.filter(|sample| sample.value.is_finite()));
+            samples.sort_by(|one, other| {
+                one.at.cmp(&other.at).then(other.value.total_cmp(&one.value))
+            });
+            samples.dedup_by_key(|sample| sample.at);
         }
         context
     }
@@ -37,7 +41,9 @@ impl Context {
     }
 
     pub fn get(&self, role: Role, broker: &str, at: Micros) -> Option<f64> {
-        self.0.get(broker)?.get(&role)?.get(&at).copied()
+        let samples = self.0.get(broker)?.get(&role)?;
+        let position = samples.binary_search_by_key(&at, |sample| sample.at).ok()?;
+        samples.get(position).map(|sample| sample.value)
     }
 
     pub(crate) fn sample_time(&self, broker: &str, at: Micros) -> Option<Micros> {
