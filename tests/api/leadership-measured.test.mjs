@@ -50,5 +50,5 @@ test("a broker that a partial response left out is unknown, and no lane is colou
   assert.match(html, /The response is partial, and has no count of ash\./);
   assert.deepEqual(readValues(html, "ash"), { led: "Unknown", remarks: "Unknown from 13:30 on." });
   assert.doesNotMatch(html, /(Over|Under) \S+ times the even share|Near the even share/);
-  assert.match(await readPage(server, `/i/${slug}/evidence/E-1`), /Partitions led per broker \(topic pings\)/);
+  assert.match(await readPage(server, `/i/${slug}/s/prometheus`), /Partitions led per broker \(topic pings\)/);
 });
