@@ -10,8 +10,12 @@ import { at, openPlacement } from "../support/placement.mjs";
 const ALIKE = "Produce purgatory time rose alike on all 4 brokers.";
 
 test("a fetch quota on one broker, while all are slower", async (context) => {
-  const { server, slug, call, prometheus } = await openPlacement(context);
-  const loadPage = async (path) => (await server.ada.get(`/i/${slug}/${path}`)).text();
+  const { server, slug, call, replay, prometheus } = await openPlacement(context);
+  const loadPage = async (incident, path) => (await server.ada.get(`/i/${incident}/${path}`)).text();
+  // The coordinator of the alert's incident may not query.
+  const fields = { title: "Kafka is slow", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" };
+  const solo = await server.ada.send("start-incident", fields);
+  const callSolo = (path, body) => replay.api.call(`/incidents/${solo}${path}`, body);
 
   async function ask(query, clock) {
     const { data } = await (await fetch(`${prometheus}/api/v1/query?${new URLSearchParams({ query, time: at(clock) })}`)).json();
@@ -21,9 +25,9 @@ test("a fetch quota on one broker, while all are slower", async (context) => {
   /** Queries the request types that are read by default. */
   async function compare(...clocks) {
     const [from, to, healthy_from, healthy_to] = clocks.map((clock) => toTime(at(clock)));
-    await call("/analyses/queries", { analysis: "request_path", stream: "metrics", from, to, healthy_from, healthy_to });
+    await callSolo("/analyses/queries", { analysis: "request_path", stream: "metrics", from, to, healthy_from, healthy_to });
     await waitForIdle(server);
-    return call("/analyses/request-path");
+    return callSolo("/analyses/request-path");
   }
 
   await context.test("the first look names the broker that throttles, and no other", async () => {
@@ -32,7 +36,7 @@ test("a fetch quota on one broker, while all are slower", async (context) => {
     assert.equal(summary, `A quota delays FetchConsumer requests by up to ${(peakMs / 1000).toFixed(1)} s on events-broker-2.`);
     assert.ok(advice.includes(ALIKE), advice);
     assert.doesNotMatch(advice, /events-broker-[013]/);
-    const page = await loadPage("queue-map");
+    const page = await loadPage(slug, "queue-map");
     for (const text of [summary, "events-broker-2: change broker", "FetchConsumer, quota delay"]) assert.ok(page.includes(text), text);
     assert.doesNotMatch(JSON.stringify((await call("/briefing")).leads), /purgatory/);
   });
@@ -44,7 +48,7 @@ test("a fetch quota on one broker, while all are slower", async (context) => {
   });
 
   await context.test("the dialog offers consumer fetches, already chosen", async () => {
-    assert.match(await loadPage("queue-map?dialog=query-request-path"), /<input(?=[^>]*value="FetchConsumer")[^>]* checked/);
+    assert.match(await loadPage(solo, "queue-map?dialog=query-request-path"), /<input(?=[^>]*value="FetchConsumer")[^>]* checked/);
   });
 
   await context.test("before the fault, no broker is named", async () => {
@@ -60,11 +64,11 @@ test("a fetch quota on one broker, while all are slower", async (context) => {
   await context.test("a reading without consumer fetches names no broker", async () => {
     const [from, to, healthy_from, healthy_to] = ["17:58:07", "18:00:33", "17:46:07", "17:56:07"].map((clock) => toTime(at(clock)));
     const requests = { "requests[0]": "Produce", "requests[1]": "FetchFollower" };
-    await server.ada.send("take-queue-map", { slug, stream: "metrics", from, to, healthy_from, healthy_to, ...requests });
+    await server.ada.send("take-queue-map", { slug: solo, stream: "metrics", from, to, healthy_from, healthy_to, ...requests });
     await waitForIdle(server);
-    const { summary, advice } = await call("/analyses/request-path");
+    const { summary, advice } = await callSolo("/analyses/request-path");
     assert.equal(summary, ALIKE);
     assert.doesNotMatch(advice, /events-broker/);
-    assert.doesNotMatch(await loadPage("queue-map"), /Bottleneck|Signals disagree/);
+    assert.doesNotMatch(await loadPage(solo, "queue-map"), /Bottleneck|Signals disagree/);
   });
 });

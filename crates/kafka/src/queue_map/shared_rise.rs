@@ -5,7 +5,7 @@
 
 use super::assessment::{Assessment, Conclusion};
 use super::coverage::MIN_SAMPLES;
-use super::spread::Spread;
+use super::spread::{P99, Spread};
 use super::stages::{MIN_SHARE, SlowStage};
 use super::text::{Summary, format_percentile, name_stage};
 use super::{Comparison, Qualifier, RequestRow, Timer};
@@ -30,6 +30,9 @@ pub struct SharedRise {
     pub lowest_ms: f64,
     /// The highest time of these brokers during the incident.
     pub highest_ms: f64,
+    /// The tail of the stage on the median broker. Stages are compared by it, because different
+    /// percentiles may show them to be slow.
+    pub tail_ms: f64,
     /// The brokers that are alike.
     pub brokers: Vec<String>,
     /// The number of brokers that were read.
@@ -41,6 +44,8 @@ struct Level<'a> {
     broker: &'a str,
     healthy_ms: f64,
     incident_ms: f64,
+    /// The p99 of the same stage, or else the nearest percentile, over the whole incident window.
+    tail_ms: f64,
 }
 
 impl Level<'_> {
@@ -61,7 +66,7 @@ impl SharedRise {
             serving().filter_map(|broker| broker.measure_level(slow, period)).collect();
         let usual_ms = find_median(&levels, Level::increase_ms)?;
         let alike = usual_ms / ALIKE_FACTOR..=usual_ms * ALIKE_FACTOR;
-        if !alike.contains(&(slow.incident_ms - slow.healthy_ms)) {
+        if !alike.contains(&slow.increase_ms()) {
             return None;
         }
         levels.retain(|level| alike.contains(&level.increase_ms()));
@@ -78,6 +83,7 @@ impl SharedRise {
             },
             lowest_ms: times().reduce(f64::min)?,
             highest_ms: times().reduce(f64::max)?,
+            tail_ms: find_median(&levels, |level| level.tail_ms)?,
             brokers: levels.iter().map(|level| level.broker.to_owned()).collect(),
             cluster_size: cluster.len(),
         })
@@ -100,8 +106,17 @@ impl SharedRise {
     /// Whether another stage rose too little to matter beside it. A tail must rise further, because
     /// tails differ widely between brokers under the same load.
     pub(super) fn outweighs(&self, slow: &SlowStage) -> bool {
-        let share = if slow.tail_only { 1.0 } else { MIN_SHARE };
-        slow.incident_ms - slow.healthy_ms < share * self.slow.incident_ms
+        let limit_ms =
+            if slow.tail_only { self.tail_ms } else { MIN_SHARE * self.slow.incident_ms };
+        slow.increase_ms() < limit_ms
+    }
+
+    /// Whether another stage rose by less than this one takes, and no more than on most brokers.
+    fn is_accompanied_by(&self, slow: &SlowStage, cluster: &[Comparison<'_>]) -> bool {
+        let levels = cluster.iter().filter_map(|one| one.measure_level(slow, one.cluster.window));
+        slow.increase_ms() < self.slow.incident_ms
+            && find_median(&levels.collect::<Vec<_>>(), Level::increase_ms)
+                .is_some_and(|usual_ms| slow.increase_ms() <= ALIKE_FACTOR * usual_ms)
     }
 
     pub(super) fn describe(&self) -> String {
@@ -145,14 +160,12 @@ pub(super) fn withdraw_blame(brokers: &mut [Assessment<'_>]) -> Option<SharedRis
             }
         }
     }
-    let longest = rises
-        .iter()
-        .max_by(|one, other| one.slow.incident_ms.total_cmp(&other.slow.incident_ms))?;
+    let longest = rises.iter().max_by(|one, other| one.tail_ms.total_cmp(&other.tail_ms))?;
     let is_member = |broker: &Assessment<'_>| longest.includes(broker.comparison.broker);
     let are_all_saturated = brokers.iter().all(|broker| broker.is_saturated || !is_member(broker));
     for broker in brokers.iter_mut().filter(|broker| is_member(broker)) {
         if is_judged(&broker.conclusion) && (are_all_saturated || !broker.is_saturated) {
-            broker.reassess(&rises, longest);
+            broker.reassess(&rises, longest, &cluster);
         }
     }
     Some(longest.clone())
@@ -171,14 +184,19 @@ fn is_judged(conclusion: &Conclusion) -> bool {
 
 impl Assessment<'_> {
     /// A broker keeps its conclusion if it throttles, or if a slow stage sets it apart.
-    fn reassess(&mut self, rises: &[SharedRise], longest: &SharedRise) {
+    fn reassess(&mut self, rises: &[SharedRise], longest: &SharedRise, cluster: &[Comparison<'_>]) {
         let comparison = self.comparison;
         let is_shared =
             |slow: &SlowStage| rises.iter().any(|rise| rise.explains(comparison.broker, slow));
         let mut rows = comparison.build_rows();
         if !matches!(self.conclusion, Conclusion::Throttled(_)) {
             let slower = comparison.list_slower_stages(&rows);
-            if !slower.iter().all(|slow| is_shared(slow) || longest.outweighs(slow)) {
+            let is_common = |slow: &SlowStage| {
+                is_shared(slow)
+                    || longest.outweighs(slow)
+                    || longest.is_accompanied_by(slow, cluster)
+            };
+            if !slower.iter().all(is_common) {
                 return;
             }
             self.conclusion = Conclusion::SharedRise(longest.clone());
@@ -214,8 +232,9 @@ impl<'a> Comparison<'a> {
 
     /// `None` if the broker restarted, or has too few samples in `period`.
     fn measure_level(&self, slow: &SlowStage, period: Window) -> Option<Level<'a>> {
-        let healthy = self.healthy.percentiles(&slow.request, Timer::On(slow.stage))?;
-        let healthy = healthy.get(&slow.permille)?.spread;
+        let (healthy, incident) = self.percentiles(&slow.request, Timer::On(slow.stage));
+        let healthy = healthy?.get(&slow.permille)?.spread;
+        let (_, tail) = incident?.range(..=P99.max(slow.permille)).next_back()?;
         let samples = self.trace_of(slow)?.samples.iter();
         let inside = samples.filter(|one| (period.start..=period.end).contains(&one.period.end));
         let incident =
@@ -226,6 +245,7 @@ impl<'a> Comparison<'a> {
             broker: self.broker,
             healthy_ms: healthy.middle,
             incident_ms: incident.middle,
+            tail_ms: tail.spread.middle,
         })
     }
 }

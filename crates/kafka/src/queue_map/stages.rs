@@ -32,6 +32,12 @@ pub struct SlowStage {
     pub tail_only: bool,
 }
 
+impl SlowStage {
+    pub(super) fn increase_ms(&self) -> f64 {
+        self.incident_ms - self.healthy_ms
+    }
+}
+
 /// A fetch waits for data, and a group join or sync waits for other members.
 pub(super) fn waits_by_design(request: &str) -> bool {
     request.starts_with("Fetch") || ["JoinGroup", "SyncGroup"].contains(&request)
@@ -50,8 +56,7 @@ impl Comparison<'_> {
         let slower = cells.iter().filter(|cell| cell.verdict.moved());
         let slower: Vec<SlowStage> =
             slower.filter_map(|cell| self.measure(request, cell.stage?)).collect();
-        let is_significant =
-            slower.iter().any(|slow| slow.incident_ms - slow.healthy_ms >= MIN_INCREASE_MS);
+        let is_significant = slower.iter().any(|slow| slow.increase_ms() >= MIN_INCREASE_MS);
         let first = find_first(&slower).filter(|_| is_significant).map(|slow| slow.stage);
         let next = Stage::ALL.into_iter().find(|stage| Some(*stage) > first);
         for cell in cells.iter_mut().filter(|cell| cell.verdict.moved()) {

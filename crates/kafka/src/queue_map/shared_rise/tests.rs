@@ -53,6 +53,16 @@ fn a_slow_stage_of_one_broker_is_not_hidden_by_a_shared_one() {
 }
 
 #[test]
+fn a_shorter_rise_of_most_brokers_sets_none_of_them_apart() {
+    let with = |wait_ms: &[f64], queue_ms: &[f64]| {
+        [waits(wait_ms), timers("FetchConsumer", "responsequeue", queue_ms)].concat()
+    };
+    let map = compare(&with(&DURING, &[28.0, 30.0, 9.0, 29.0]), &with(&BEFORE, &[8.0; 4]));
+    assert_eq!(map.headline(), ALIKE);
+    assert!(map.peers.iter().all(|peer| peer.cell.qualifier == Some(Qualifier::Shared)));
+}
+
+#[test]
 fn the_broker_that_throttles_consumers_is_named_while_all_are_slower() {
     let with = |wait_ms: &[f64], delay_ms| {
         let delays = timers("FetchConsumer", "throttle", &[0.0, 0.0, delay_ms, 0.0]);
