@@ -30,11 +30,11 @@ function watch(replay, slug) {
     loadLeadership: () => loadAnalysis(replay.server.ada, slug, "leadership"),
     call: (path, body) => replay.api.call(`/incidents/${slug}${path}`, body),
     loadRoom: () => loadRoom(replay.server.ada, slug),
-    async readAt(time, analysis = "leadership") {
+    async readAt(time, analysis = "leadership", topics = "") {
       await replay.playUntil(time);
       return until(`the reading of ${toTime(time)}`, async () => {
-        const { reading } = await load(`kafka-reading?analysis=${analysis}`);
-        return reading?.at === time * 1e6 && reading;
+        const { reading } = await load(`kafka-reading?analysis=${analysis}&params[topics]=${topics}`);
+        return reading?.at === time * 1e6 && !describe(reading).includes("Still querying") && reading;
       });
     },
   };
@@ -99,7 +99,7 @@ test("four recorded faults", async (context) => {
     await quota.readAt(at("18:22:12"));
     await replay.server.ada.send("write-paragraph", { slug: quota.slug, text: "I am looking." });
     const room = await quota.loadRoom();
-    assert.match(readLeadership(room).headline, /even.* 9 of 27/);
+    assert.match(readLeadership(room).headline, /even.* 2 of the 6 partitions of the topic vehicle-telemetry\. In the whole cluster, leadership is even/);
     for (const row of ["axis-metric", "axis-lanes"]) assert.match(listParts(room.axis, row)[0], /<svg/, row);
     const [overview, wall] = await Promise.all(["", "/wall"].map(async (path) => (await replay.server.ada.get(`/i/${quota.slug}${path}`)).text()));
     assert.deepEqual(listRegions(overview), ["Key chart", "Leadership per broker", "Leads"]);
@@ -109,9 +109,9 @@ test("four recorded faults", async (context) => {
 
   await context.test("an election is advised only once the controller is back", async () => {
     const without = await quota.readAt(at("18:30:33"));
-    assert.match(without.headline, /^No controller/);
+    assert.match(without.headline, /^In the whole cluster: No controller/);
     assert.doesNotMatch(describe(without), /election/);
-    assert.match(describe(await quota.readAt(at("18:34:00"))), /^events-broker-0 leads 15 of 27.*election/);
+    assert.match(describe(await quota.readAt(at("18:34:00"), "leadership", "*")), /^events-broker-0 leads 15 of 27.*election/);
   });
 });
 

@@ -12,18 +12,25 @@ import { at, openPlacement } from "../support/placement.mjs";
 import { askPrometheus } from "../support/raw-partitions.mjs";
 import { startRelay } from "../support/relay.mjs";
 import { startReplay, toSecs } from "../support/replay.mjs";
-import { loadRoom, readLeadership } from "../support/room.mjs";
+import { loadRoom, readLeadership, toText } from "../support/room.mjs";
 
 const SKEW = /^events-broker-2 leads 9 of the 12 partitions of the group eta-calculator, 3\.00 times an even share, and has led more than its share since 17:5[78]\./;
 const describe = ({ headline, caveats }) => [headline, ...caveats].join(" ");
 
 /** Waits until the page has a placement, or says why it has no reading. */
 function loadPage(viewer, slug, params = {}) {
-  const query = new URLSearchParams(Object.entries(params).map(([name, value]) => [`params[${name}]`, value]));
+  const query = new URLSearchParams({ slug, analysis: "leadership" });
+  for (const [name, value] of Object.entries(params)) query.set(`params[${name}]`, value);
   return until("the live page", async () => {
-    const page = await (await viewer.get(`/rpc/kafka-reading?slug=${slug}&analysis=leadership&${query}`.replace(/&$/, ""))).json();
+    const page = await (await viewer.get(`/rpc/kafka-reading?${query}`)).json();
     return !JSON.stringify(page).includes("Still querying") && page;
   });
+}
+
+/** Records a reading as a finding, and returns the address of its draft. */
+async function store({ address, cookie }, fields) {
+  const response = await post(address, cookie, "store-kafka-reading", { command_id: randomUUID(), analysis: "leadership", ...fields });
+  return new URL(response.headers.get("location"), address);
 }
 
 const waitForHeadline = (viewer, slug, pattern) => until(`the headline ${pattern}`, async () => {
@@ -36,8 +43,9 @@ test("an alert about a consumer group opens on its partitions", async (context) 
   const { ada, ben } = server;
 
   await context.test("the overview has the group's counts, and the cluster's beside them", async () => {
-    const room = await waitForHeadline(ben, slug, SKEW);
+    const room = await waitForHeadline(ben, slug, /In the whole cluster/);
     const { headline, lanes, brokers } = readLeadership(room);
+    assert.match(headline, SKEW);
     assert.match(headline, /since 17:5\d\. In the whole cluster, it leads 15 of 36\.$/);
     assert.deepEqual(Object.values(brokers).map(({ led }) => led).sort(), ["1", "1", "1", "9"]);
     assert.deepEqual(Object.keys(brokers).filter((name) => brokers[name].remarks.includes("Throttles")), ["events-broker-2"]);
@@ -48,6 +56,7 @@ test("an alert about a consumer group opens on its partitions", async (context) 
   await context.test("the page says which partitions moved, and that they hold the lag", async () => {
     const { reading } = await loadPage(ben, slug);
     assert.match(reading.headline, SKEW);
+    assert.match(describe(reading), /In the whole cluster: .*needs a reassignment/);
     assert.deepEqual(reading.choice, { Group: "eta-calculator" });
     const [first] = reading.placement.table.leaders;
     assert.deepEqual([first.name, first.partitions, first.holds_lag], ["events-broker-2", 9, true]);
@@ -65,11 +74,20 @@ test("an alert about a consumer group opens on its partitions", async (context) 
     assert.match(before.problem, /no counts for .*09:00/);
   });
 
-  await context.test("another choice needs the right to query", async () => {
+  await context.test("a finding keeps the choice, the time and the moves", async () => {
+    const { stream, reading } = await loadPage(ada, slug);
+    const link = await store(ada, { slug, stream, at: reading.at, topics: "group:eta-calculator" });
+    assert.match(link.searchParams.get("text"), /^At 8 Jan 18:01 UTC: events-broker-2 leads 9 of the 12 partitions of the group eta-calculator/);
+    assert.equal(toSecs(link.searchParams.get("minute")) * 1e6, reading.at);
+    assert.match(toText(await (await ada.get(link.pathname + link.search)).text()), /6 came by 17:57/);
+  });
+
+  await context.test("once Ada owns the stream, Ben may not choose other partitions", async () => {
     assert.match((await loadPage(ben, slug, { topics: "*" })).reading.headline, /^events-broker-2 leads 15 of 36 partitions/);
     const refused = await loadPage(ben, slug, { topics: "group:scan-archiver" });
-    assert.equal(refused.reading, null);
     assert.match(refused.problem, /the group scan-archiver needs the right to query the stream/);
+    assert.equal(refused.reading, null);
+    assert.match((await loadPage(ada, slug, { topics: "group:scan-archiver" })).reading.headline, /9 of the 12 partitions of the group scan-archiver/);
   });
 
   await context.test("the fix shows on the overview, and the resolution keeps the choice", async () => {
@@ -141,9 +159,7 @@ test("the owner of the stream follows any topic", async (context) => {
     const [counts] = describe(reading).match(/kafka-\d leads \d+ of the \d+ partitions of the topic orders/);
     const [, id, led] = counts.match(/kafka-(\d) leads (\d+)/);
     assert.equal(Number(led), (await countOrders("07:09:50"))(id));
-    const fields = { slug, command_id: randomUUID(), stream: "metrics", analysis: "leadership", at: reading.at, topics: "orders" };
-    const response = await post(ada.address, ada.cookie, "store-kafka-reading", fields);
-    const text = new URL(response.headers.get("location"), ada.address).searchParams.get("text");
+    const text = (await store(ada, { slug, stream: "metrics", at: reading.at, topics: "orders" })).searchParams.get("text");
     assert.ok(text.startsWith("At 1 Jan 07:09 UTC:") && text.includes(counts), text);
   });
 

@@ -38,6 +38,10 @@ pub fn join_cluster(mut chosen: Leaders, cluster: Option<Leaders>) -> Leaders {
     if !faults.is_empty() {
         chosen.circumstances.faults.push(format!("{OPENING}: {}", faults.join(" ")));
     }
+    // Only the cluster's counts come with the state of the replicas, and with what would fix a skew.
+    if !cluster.caveats.is_empty() {
+        chosen.caveats.push(format!("{OPENING}: {}", cluster.caveats.join(" ")));
+    }
     chosen.cluster = Some(Box::new(cluster));
     chosen
 }

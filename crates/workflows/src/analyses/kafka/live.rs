@@ -30,7 +30,18 @@ impl LiveCounts {
                 None => Some(present),
             }
         };
-        Some(join_cluster(select(&self.reading)?, self.cluster.as_ref().and_then(select)))
+        let mut leaders =
+            join_cluster(select(&self.reading)?, self.cluster.as_ref().and_then(select));
+        // Otherwise the cluster would seem to have no fault.
+        if let Some(cluster) = self.cluster.as_ref().filter(|cluster| !cluster.lacks_metrics)
+            && let Some(problem) = &cluster.problem
+            && self.reading.problem.is_none()
+        {
+            let warning = format!("The present state of the whole cluster is unknown. {problem}");
+            leaders.caveats.push(warning.clone());
+            leaders.problem = Some(warning);
+        }
+        Some(leaders)
     }
 }
 
