@@ -55,12 +55,12 @@ test("a group lags on the partitions of one leader", async (context) => {
   }
 
   await context.test("the overview's lead says so", async () => {
-    assert.match(await loadText(""), /All 9 lagging partitions are led by events-broker-2, with/);
+    const findLead = async () => (await loadText("")).match(/Consumer group eta-calculator slowed down.*?<\/div>/s)?.[0];
+    assert.match(await until("the lead", findLead), /All 9 lagging partitions are led by events-broker-2, with/);
   });
 
   await context.test("stored evidence has the leaders and the delay", async () => {
     const { summary, tables, evidence } = await call("/analyses/consumer-groups");
-    context.diagnostic(summary);
     await checkText(prometheus, summary, CUTOFF);
     const leaders = await query(prometheus, "kafka_topic_partition_leader", CUTOFF);
     const { columns, rows } = tables.find(({ title }) => title === `Partitions of ${GROUP}`).table;
