@@ -22,6 +22,8 @@ export async function openIncident({ ada }, source = "prometheus") {
     const { view } = await (await ada.get(`/rpc/leadership?${query}`)).json();
     const table = view.sheets[0]?.table;
     const rows = (table?.rows ?? []).map((row) => row.map((cell) => cell.of)).filter(([name]) => name !== "no leader");
+    // Beside a signal, the table is in the order of the counts.
+    rows.sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true }));
     const numbers = (index) => rows.map((row) => (row[index] === undefined ? null : Number(row[index])));
     const state = table?.columns.findIndex(({ name }) => name === "state");
     const stateOf = (broker) => rows.find(([name]) => name.includes(broker))[state];

@@ -33,16 +33,21 @@ pub(crate) fn join_ids(ids: &[EvidenceId]) -> String {
 /// The page of the new evidence, within the incident, with the dialog of its finding open.
 #[cfg(feature = "ssr")]
 pub(crate) fn link_stored_reading(shown: &ShownReading, stored: &StoredReading) -> String {
-    let main = stored.main.to_string();
-    let path = format!("{}?of={main}", name_page(&shown.analysis));
+    let mut settings = Params([("of".to_owned(), stored.main.to_string())].into());
+    // Without a time, Leadership opens at the worst moment of the stored history.
+    if shown.analysis == "leadership" {
+        settings.0.insert("minute".to_owned(), shown.at.rfc3339());
+    }
+    let path = name_page(&shown.analysis) + &write_query(&settings);
     let Some(text) = &stored.draft else { return path };
-    let (cites, setting) = (join_ids(&stored.cites), format!("{SETTING_PREFIX}of"));
-    let params = [
+    let cites = join_ids(&stored.cites);
+    let names: Vec<_> = settings.0.keys().map(|name| format!("{SETTING_PREFIX}{name}")).collect();
+    let mut params = vec![
         ("stream", shown.stream.0.as_str()),
         ("text", text),
         ("evidence", &cites),
         ("analysis", &shown.analysis),
-        (&setting, &main),
     ];
+    params.extend(names.iter().map(String::as_str).zip(settings.0.values().map(String::as_str)));
     path + &dialog_url("kafka-finding", &params).replacen('?', "&", 1)
 }

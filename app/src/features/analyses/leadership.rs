@@ -38,10 +38,12 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
     let missed = select_part(stored, move |stored| {
         stored.dashboard.page.missed.filter(|_| has_stored_counts.get())
     });
+    // Otherwise the error or the card already says why there is no reading.
+    let warns = Signal::derive(move || has_counts.get() && error.read().is_none());
     let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
             {render_kafka_header(page, "Leadership", render_buttons(screen))}
-            {followed.render_status(has_counts)}
+            {followed.render_status(warns)}
             <FormError error/>
             {move || missed.get().map(|missed| explain_missing_time(screen, missed))}
             <section class="card" aria-label="Partitions led">

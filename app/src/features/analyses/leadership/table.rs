@@ -259,14 +259,17 @@ fn count_hidden(leader: &LeaderRow) -> u64 {
 }
 
 fn render_header(screen: Screen) -> AnyView {
-    let times = screen.select(|counts| {
-        let Some(table) = &counts.table else { return String::new() };
+    let times = Memo::new(move |_| {
+        let is_compared = ["then", "with"].iter().any(|name| !screen.read_param(name).is_empty());
+        let relation = if is_compared { "compared with" } else { "with the moves since" };
+        let counts = screen.counts.read();
+        let table = counts.as_ref()?.table.as_ref()?;
         let at = table.at.day_time();
-        match table.since {
+        Some(match table.since {
             _ if table.leaders.is_empty() => format!("There is no sample at {at} UTC."),
-            Some(since) => format!("At {at} UTC, compared with {}.", since.clock_on(table.at)),
+            Some(since) => format!("At {at} UTC, {relation} {}.", since.clock_on(table.at)),
             None => format!("At {at} UTC."),
-        }
+        })
     });
     let has_lanes = screen.select(|counts| !counts.times.is_empty());
     let file = screen.select(|counts| counts.table.as_ref().map(|_| counts.file.clone()));
@@ -279,7 +282,7 @@ fn render_header(screen: Screen) -> AnyView {
             <h2>"Partitions by leader"</h2>
             <span class="meta">
                 {times}
-                <span class="needs-script" hidden=move || !has_lanes.get()>" Click a lane for another time."</span>
+                <span class="needs-script" hidden=move || !has_lanes.get()>" Click the chart for another time."</span>
             </span>
             <div class="cluster push table-commands">
                 <Show when=is_earlier><a href=now data-noscroll="">"Back to now"</a></Show>
