@@ -39,9 +39,10 @@ function assertRightOrWithheld(page, at) {
   if (page.hasTotal) {
     const expected = leadersAt(secs(page.ask.at.slice(11, 19)));
     assert.deepEqual(page.leaders, expected, message);
-    // A broker that is down has no share.
-    const share = 204 / expected.filter((led) => led > 0).length;
-    page.ratios.forEach((ratio, index) => assert.ok(expected[index] === 0 ? !ratio : Math.abs(ratio - expected[index] / share) < 0.0051, message));
+    // A broker that is down has no share, unlike one that is back and leads nothing.
+    const isDown = (index) => expected[index] === 0 && page.said.includes(`broker-${BROKERS[index]} is missing`);
+    const share = 204 / BROKERS.filter((_, index) => !isDown(index)).length;
+    assert.deepEqual(page.ratios, expected.map((led, index) => (isDown(index) ? null : Number((led / share).toFixed(2)))), message);
     assert.match(page.said, new RegExp(`broker-24\\S* leads ${expected[3]} of 204 partitions`));
   } else {
     assert.ok(!hasFullData(at), message);
@@ -85,7 +86,7 @@ test("leadership on the Kafka recording", async (context) => {
     const { slug, take } = await openIncident(server);
     const cardAt = async (clock) => {
       await take({ to: time(clock) });
-      return (await (await server.ada.get(`/rpc/chart-cards?slug=${slug}`)).json()).cards[0];
+      return (await (await server.ada.get(`/rpc/chart-cards?slug=${slug}`)).json()).cards.find(({ links }) => links.page.startsWith("leadership"));
     };
     const [complete, partial] = [await cardAt("23:39:00"), await cardAt("23:48:00")];
     assert.equal(complete.detail, "broker-24 leads 119 of 204 partitions, 2.33 times an even share.");
@@ -101,7 +102,7 @@ test("leadership on the Kafka recording", async (context) => {
     async function listCharts(parameters) {
       const { view } = await (await server.ada.get(`/rpc/overview-screen?slug=${slug}${parameters}`)).json();
       assert.match(readLeadership(view.room).lanes, /broker-24/);
-      return view.dashboard.charts.cards.map(({ links }) => links.pin.evidence);
+      return view.dashboard.charts.cards.map(({ links }) => links.pin.evidence).filter((id) => id === of);
     }
     assert.deepEqual([await listCharts(""), await listCharts("&only_shown=true")], [[of], []]);
     await server.ada.send("pin-chart", { slug, evidence: of, pinned: "true" });

@@ -37,8 +37,8 @@ async function attach(path) {
 
 test("the leadership analysis shows both outages and where the partitions went", async () => {
   const { evidence } = await agent.call("run_analysis_queries", { analysis: "leadership", ...WHOLE });
-  assert.deepEqual(evidence.map(({ id }) => id), ["E-1", "E-2", "E-3"]);
-  assert.match((await agent.call("get_evidence", { id: "E-3" })).request.query, /^.{400}…$/);
+  assert.deepEqual(evidence.map(({ id }) => id), ["E-1", "E-2", "E-3", "E-4"]);
+  assert.match((await agent.call("get_evidence", { id: "E-4" })).request.query, /^.{400}…$/);
   const latest = await agent.call("analyze_leadership", { at: WHOLE.to });
   assert.deepEqual(latest.shifts.map(({ changes }) => changes.find((change) => / 0\b/.test(change)).split(":")[0]), [
     "broker-23 lost 27",

@@ -34,6 +34,14 @@ pub(super) fn is_other_set(one: u64, other: u64) -> bool {
     one.abs_diff(other) > one.max(other) / 10
 }
 
+/// An exporter or a command may have been limited to some topics, which only its total shows.
+fn warn_of_other_total(shown: &Snapshot, other: &Snapshot) -> Option<String> {
+    let (own, theirs) = (shown.distribution.totals()?.led(), other.distribution.totals()?.led());
+    (other.id != shown.id && is_other_set(own, theirs)).then(|| {
+        format!("{} counts {theirs} partitions and not these {own}, so a difference need not be a move.", other.id)
+    })
+}
+
 /// The selected evidence, parsed.
 pub(super) struct ClusterAnalysis {
     pub params: LeadershipParams,
@@ -183,6 +191,7 @@ impl Loader<'_> {
         });
         let comparison =
             self.load_comparison(&reading, choice.as_ref(), &params, &known, now).await?;
+        remarks.extend(comparison.as_ref().and_then(|other| warn_of_other_total(&snapshot, other)));
         let narrowing = choice.as_ref().filter(|choice| **choice != PartitionChoice::Cluster);
         let history_reading = match self.parse_choice(&params.over)? {
             EvidenceChoice::Disabled => None,

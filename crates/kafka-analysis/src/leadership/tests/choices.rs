@@ -78,3 +78,14 @@ async fn the_table_of_partitions_compares_two_imports() {
     let moved = table.rows.iter().filter(|row| row[origin] == Cell::Text("broker 2".to_owned()));
     assert_eq!((moved.count(), table.rows.len()), (145, 295));
 }
+
+#[tokio::test]
+async fn a_comparison_says_that_the_other_reading_has_other_partitions() {
+    let mut fixture = Fixture::new();
+    let [topic, cluster] = add_topic_and_cluster(&mut fixture).await.map(|id| id.to_string());
+    assert!(fixture.find_page(&[("of", &topic), ("with", &cluster)]).await.unread.is_some());
+    let import = fixture.paste(BEFORE, START).await.to_string();
+    let page = fixture.find_page(&[("of", &import), ("with", &cluster)]).await;
+    let remarks = page.sheets[0].remarks.join(" ");
+    assert!(remarks.contains("E-2 counts 27 partitions and not these 295"), "{remarks}");
+}
