@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { loadAnalysis } from "../support/forms.mjs";
-import { loadLivePlacement, openPlacement } from "../support/placement.mjs";
+import { fetchPartitions, loadLivePlacement, openPlacement } from "../support/placement.mjs";
 import { askPrometheus, assertClose, assertTable } from "../support/raw-partitions.mjs";
 import { toText } from "../support/room.mjs";
 
@@ -66,5 +66,12 @@ test("an alert about a group shows which broker has its lagging partitions", asy
     assert.ok(summary.includes(HEADLINE), summary);
     assert.match(JSON.stringify([summary, sections]), /The 9 partitions that events-broker-2 leads have [\d,]+ of the [\d,]+ lagging messages/);
     assertRows(sections.find(({ title }) => title === "Partitions by leader").table.rows, partitions);
+  });
+
+  await context.test("fetched partitions are shown although Prometheus rounds their time up to a millisecond", async () => {
+    const window = { from: "2027-01-08T17:50:00.0009Z", to: "2027-01-08T18:01:00.0009Z" };
+    const fetched = await fetchPartitions(ada, slug, { topics: "group:scan-archiver" }, window);
+    const { table } = (await loadAnalysis(ada, slug, "leadership", fetched)).placement;
+    assert.deepEqual([table.at, table.has_only_counts], [Date.parse("2027-01-08T18:01:00.001Z") * 1000, false]);
   });
 });
