@@ -35,8 +35,8 @@ const AFTERMATH_SECS = 120;
 /** Only the headline of a skew that still lasts says this. */
 const SKEW = "leads no partitions";
 const EXPORTED_PARTITIONS = 30_000;
-/** The overview is watched for this many readings, and its cost is their mean. */
-const WATCHED_READINGS = 4;
+/** The overview is watched for this many intervals, so that one reading more or less matters little. */
+const WATCHED_INTERVALS = 6;
 /** The CPU clock ticks every 10 ms, so a page's cost is the mean of several loads. */
 const PAGE_LOADS = 3;
 
@@ -101,7 +101,7 @@ async function watchElection({ ada }, requests, election, report) {
 }
 
 /**
- * What a live reading of the overview costs Prometheus, once the first has fetched the history.
+ * What an open overview costs Prometheus in each interval, once its first reading has fetched the history.
  * @param {LargeCluster} cluster
  * @param {string} slug
  * @param {string} headline a part of what the overview must say
@@ -112,16 +112,12 @@ async function measureOverview({ server, prometheus, counter }, slug, headline) 
     return shown.includes(headline) && !shown.includes("As of");
   };
   await until("the first reading", isLive, 120_000);
-  const watch = async (/** @type {number} */ secs) => {
-    for (const end = Date.now() + secs * 1000; Date.now() < end; await setTimeout(WALL_POLL_MS)) assert.ok(await isLive());
-  };
-  // The period starts halfway between two readings, so that it has a whole number of them.
-  await watch(READING_SECS / 2);
   const [samples, cpuSecs] = [counter.samples, await readCpuSeconds([prometheus.pid])];
-  await watch(WATCHED_READINGS * READING_SECS);
+  const end = Date.now() + WATCHED_INTERVALS * READING_SECS * 1000;
+  for (; Date.now() < end; await setTimeout(WALL_POLL_MS)) assert.ok(await isLive(), "the overview lost its reading");
   return {
-    samples: (counter.samples - samples) / WATCHED_READINGS,
-    cpuMs: (1000 * ((await readCpuSeconds([prometheus.pid])) - cpuSecs)) / WATCHED_READINGS,
+    samples: (counter.samples - samples) / WATCHED_INTERVALS,
+    cpuMs: (1000 * ((await readCpuSeconds([prometheus.pid])) - cpuSecs)) / WATCHED_INTERVALS,
   };
 }
 
@@ -156,8 +152,8 @@ async function measurePartitions(cluster, report) {
   const slug = await cluster.openFromAlert();
   const chosen = await measureOverview(cluster, slug, `of the group ${LAGGING_GROUP}`);
   for (const [subject, { samples, cpuMs }] of Object.entries({ "the cluster": plain, "the alert's group": chosen })) {
-    report(`the overview's reading of ${subject}`, samples, "samples");
-    report(`Prometheus's CPU for the overview's reading of ${subject}`, cpuMs, "ms");
+    report(`the overview's reading of ${subject}`, samples, `samples every ${READING_SECS} s`);
+    report(`Prometheus's CPU for the overview's reading of ${subject}`, cpuMs, `ms every ${READING_SECS} s`);
   }
   report("the samples of the alert's group against those of the cluster", chosen.samples / plain.samples, "times", GOALS.chosenReadingRatio);
 
