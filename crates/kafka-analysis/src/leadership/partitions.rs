@@ -66,7 +66,9 @@ impl Loader<'_> {
                 && query_of(record).is_some_and(|(query, _)| {
                     // The first step of a placement may begin after the window that was asked for.
                     let step_secs = query.ask.step_secs().map_or(0, i64::from);
-                    let covered = query.window.start.plus_secs(-step_secs)..=query.window.end;
+                    // A source rounds its times to milliseconds.
+                    let end = query.window.end.plus_secs(1);
+                    let covered = query.window.start.plus_secs(-step_secs)..=end;
                     times.iter().all(|at| covered.contains(at))
                         && PartitionChoice::of_query(query.ask.text()).as_ref() == Some(choice)
                 })
