@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { at, openPlacement } from "../support/placement.mjs";
+import { loadRoom, toText } from "../support/room.mjs";
 
 const GROUP = "eta-calculator";
 const CUTOFF = at("18:01:42");
@@ -55,8 +56,8 @@ test("a group lags on the partitions of one leader", async (context) => {
   }
 
   await context.test("the overview's lead says so", async () => {
-    const findLead = async () => (await loadText("")).match(/Consumer group eta-calculator slowed down.*?<\/div>/s)?.[0];
-    assert.match(await until("the lead", findLead), /All 9 lagging partitions are led by events-broker-2, with/);
+    const { leads } = await loadRoom(server.ada, slug);
+    assert.match(toText(leads), /eta-calculator slowed down on 9 partitions of parcel-scans All 9 lagging partitions are led by events-broker-2, with/);
   });
 
   await context.test("stored evidence has the leaders and the delay", async () => {
