@@ -32,8 +32,8 @@ pub(super) struct Counts {
     /// `None` without a history.
     pub window: Option<Window>,
     pub table: Option<PartitionTable>,
-    /// Whether a query could add the single partitions.
-    pub lacks_partitions: bool,
+    /// Whether single partitions are read only on request.
+    pub wants_fetch: bool,
     /// The path of the table's download, within the incident.
     pub file: String,
 }
@@ -48,7 +48,7 @@ impl Counts {
             times: reading.times.clone(),
             window: reading.window,
             table: None,
-            lacks_partitions: reading.wants_fetch,
+            wants_fetch: reading.wants_fetch,
             file: format!("leadership/partitions.csv{}", write_query(params)),
         };
         counts.add_placement(reading.placement.clone())
@@ -67,7 +67,7 @@ impl Counts {
                 .and_then(|(start, end)| Window::new(*start, *end)),
             times,
             table: None,
-            lacks_partitions: stored.placement.as_ref().is_none_or(|one| one.table.has_only_counts),
+            wants_fetch: true,
             file: format!("leadership/table.csv?{}", stored.placement_file),
         };
         Some(counts.add_placement(stored.placement.clone()))

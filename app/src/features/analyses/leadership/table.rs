@@ -111,7 +111,7 @@ pub(super) fn render(screen: Screen, fetch: Fetch) -> AnyView {
     let has_partitions =
         screen.select(|counts| counts.table.as_ref().is_some_and(|table| !table.has_only_counts));
     let table = Table { screen, fetch, leaders, columns, has_partitions };
-    let lacks_partitions = screen.select(|counts| counts.lacks_partitions);
+    let wants_fetch = screen.select(|counts| counts.wants_fetch);
     // A time that cannot be read leaves no counts, and this card has the field to correct it in.
     let is_shown = move || screen.has_counts.get() || !screen.read_param("then").is_empty();
     view! {
@@ -119,10 +119,10 @@ pub(super) fn render(screen: Screen, fetch: Fetch) -> AnyView {
             <section class="card" aria-label="Partitions by leader">
                 {render_header(screen)}
                 <Show when=move || !leaders.read().is_empty()>{table.render()}</Show>
-                <Show when=move || lacks_partitions.get()>
+                <Show when=move || screen.has_counts.get() && !has_partitions.get()>
                     <div class="card-footer">
-                        <span class="meta grow">"Single partitions, their writes and their lag have not been fetched."</span>
-                        {fetch.offer()}
+                        <span class="meta grow">"Single partitions, their writes and their lag come from kafka_exporter, and have not been read."</span>
+                        <Show when=move || wants_fetch.get()>{fetch.offer()}</Show>
                     </div>
                 </Show>
             </section>
@@ -271,7 +271,7 @@ fn render_header(screen: Screen) -> AnyView {
             None => format!("At {at} UTC."),
         })
     });
-    let has_lanes = screen.select(|counts| !counts.times.is_empty());
+    let has_lanes = screen.select(|counts| !counts.times.is_empty() && !counts.chart.is_empty());
     let file = screen.select(|counts| counts.table.as_ref().map(|_| counts.file.clone()));
     let is_earlier = move || screen.is_live() && !screen.read_param("minute").is_empty();
     let now = move || screen.link(&[("minute", ""), ("moment", "")]);
