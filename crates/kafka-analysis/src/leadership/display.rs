@@ -125,6 +125,7 @@ async fn draw_page(
         let loader = Loader::new(context.evidence());
         let cluster = loader.compare_with_cluster(analysis, &display.headline, &readings).await;
         display.caveats.splice(..0, cluster);
+        display.caveats.extend(placement.shortfall.clone());
         display.placement = Some(placement.display.clone());
         display.placement_file = analysis.build_query_string(&[("part", PARTITIONS_PART)]);
         keep_shown(&mut display.dashboard.page.sheets, &analysis.snapshot.distribution);

@@ -1,12 +1,13 @@
 //! The partitions behind the counts of stored evidence: who leads which, and what they carry.
 
-use super::analysis::ClusterAnalysis;
+use super::analysis::{ClusterAnalysis, is_other_set};
 use super::kinds::is_placement;
 use super::reading::Snapshot;
 use super::{Loader, is_active};
 use crate::placement::{PlacementAsk, display_placement, tabulate_leaders, tabulate_partitions};
 use analysis::framework::registry::BlobContent;
 use analysis::framework::selection::query_of;
+use evidence::display::format_grouped;
 use evidence::reading::{Cell, Column, ColumnRole, Data, Table, Total};
 use evidence::time::Micros;
 use kafka::placement::{CountedBroker, Moment, Placement, is_broker};
@@ -21,6 +22,8 @@ pub(super) struct StoredPlacement {
     /// `None` if it was derived from the counts, or from listings.
     pub evidence: Option<EvidenceId>,
     pub display: PlacementDisplay,
+    /// Says that it has only some of the partitions that the chart counts.
+    pub shortfall: Option<String>,
     placement: Placement,
     ask: PlacementAsk,
 }
@@ -43,7 +46,10 @@ impl Loader<'_> {
         if !has_same_counts(&display.table, &analysis.snapshot.distribution) {
             display.sentence.clear();
         }
-        StoredPlacement { evidence, display, placement, ask }
+        let brokers = &analysis.snapshot.distribution.counts().brokers;
+        let counted = brokers.iter().filter_map(|broker| broker.led).fold(0, u64::saturating_add);
+        let shortfall = evidence.and_then(|_| describe_shortfall(&display.table, counted));
+        StoredPlacement { evidence, display, shortfall, placement, ask }
     }
 
     /// The newest placement of the same partitions that covers the times shown. Imported output is
@@ -76,6 +82,18 @@ impl Loader<'_> {
         let id = self.state.primary_evidence_except_checks().rev().find(fits)?.id;
         Some((id, self.store.parse(id, read_placement).await.ok()?))
     }
+}
+
+/// kafka_exporter may be limited to some topics, while the brokers have `counted` all partitions.
+pub(super) fn describe_shortfall(table: &PartitionTable, counted: u64) -> Option<String> {
+    let placed = table.leaders.iter().filter_map(|row| row.partitions).fold(0, u64::saturating_add);
+    (0 < placed && placed < counted && is_other_set(placed, counted)).then(|| {
+        let [placed, counted] = [placed, counted].map(format_grouped);
+        format!(
+            "kafka_exporter reports only {placed} of the {counted} partitions. The partitions by \
+             leader, the writes and the lag are about those."
+        )
+    })
 }
 
 /// The two may know the brokers by different names, so only their counts are compared.
@@ -156,6 +174,7 @@ impl StoredPlacement {
         let section = |title: &str, table: Table| LeadershipSection {
             title: title.to_owned(),
             about: about.clone(),
+            remarks: self.shortfall.iter().cloned().collect(),
             table: Some(table),
             cites: cites.clone(),
             ..LeadershipSection::default()

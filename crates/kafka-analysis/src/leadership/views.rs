@@ -38,7 +38,9 @@ impl View {
             PARTITIONS_PART => self.placement.tabulate(),
             _ => self.sections.get(section)?.table.clone()?,
         };
-        annotate_file(&mut table, self.analysis.population.as_deref());
+        let is_short = part == PARTITIONS_PART && self.placement.shortfall.is_some();
+        let reported = is_short.then_some("the topics that kafka_exporter reports");
+        annotate_file(&mut table, self.analysis.population.as_deref().or(reported));
         Some(table)
     }
 

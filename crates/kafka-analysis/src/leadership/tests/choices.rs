@@ -1,6 +1,7 @@
 //! Tests that a choice of partitions gets its own counts or none, and is named wherever they go.
 
 use super::*;
+use crate::leadership::partitions::describe_shortfall;
 
 const OF_ORDERS: &str = r#"count_values("broker", kafka_topic_partition_leader{topic=~"orders"})"#;
 
@@ -88,4 +89,13 @@ async fn a_comparison_says_that_the_other_reading_has_other_partitions() {
     let page = fixture.find_page(&[("of", &import), ("with", &cluster)]).await;
     let remarks = page.sheets[0].remarks.join(" ");
     assert!(remarks.contains("E-2 counts 27 partitions and not these 295"), "{remarks}");
+}
+
+#[tokio::test]
+async fn a_table_of_fewer_partitions_than_the_brokers_count_says_so() {
+    let mut fixture = Fixture::new();
+    fixture.paste(BEFORE, START).await;
+    let table = fixture.view(LeadershipParams::default()).await.1.placement.display.table;
+    assert_eq!(describe_shortfall(&table, 300), None);
+    assert!(describe_shortfall(&table, 9_770).unwrap().contains("only 295 of the 9,770"));
 }
