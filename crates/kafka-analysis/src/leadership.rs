@@ -43,7 +43,7 @@ pub use self::leaders::{
 };
 pub use self::live::{draw_page_reading, list_partition_names, place_counts};
 pub use self::model::{chart_leaders, write_headline};
-pub use self::partitions::annotate_file;
+pub use self::partitions::{EXPORTED_TOPICS, annotate_file, describe_shortfall};
 pub use self::proof::load_document_figure;
 pub use self::queries::{is_available, run_first_queries, run_queries};
 use self::ranked::SignalSnapshot;

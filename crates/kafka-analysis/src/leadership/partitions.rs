@@ -84,8 +84,11 @@ impl Loader<'_> {
     }
 }
 
+/// What a file's partitions are of, if there is a shortfall.
+pub const EXPORTED_TOPICS: &str = "the topics that kafka_exporter reports";
+
 /// kafka_exporter may be limited to some topics, while the brokers have `counted` all partitions.
-pub(super) fn describe_shortfall(table: &PartitionTable, counted: u64) -> Option<String> {
+pub fn describe_shortfall(table: &PartitionTable, counted: u64) -> Option<String> {
     let placed = table.leaders.iter().filter_map(|row| row.partitions).fold(0, u64::saturating_add);
     (0 < placed && placed < counted && is_other_set(placed, counted)).then(|| {
         let [placed, counted] = [placed, counted].map(format_grouped);

@@ -1,7 +1,7 @@
 //! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
 use super::analysis::ClusterAnalysis;
-use super::partitions::{StoredPlacement, annotate_file};
+use super::partitions::{EXPORTED_TOPICS, StoredPlacement, annotate_file};
 use super::scrapes::chart_durations;
 use super::{Loader, page};
 use analysis::framework::registry::{Builder, Context, EvidenceStore, Shared};
@@ -39,7 +39,7 @@ impl View {
             _ => self.sections.get(section)?.table.clone()?,
         };
         let is_short = part == PARTITIONS_PART && self.placement.shortfall.is_some();
-        let reported = is_short.then_some("the topics that kafka_exporter reports");
+        let reported = is_short.then_some(EXPORTED_TOPICS);
         annotate_file(&mut table, self.analysis.population.as_deref().or(reported));
         Some(table)
     }

@@ -18,7 +18,7 @@ use service_types::analyses::Params;
 use service_types::error::ApiError;
 use service_types::kafka_readings::FollowedPage;
 use service_types::leaders::Leaders;
-use service_types::placement::Measure;
+use service_types::placement::{Measure, PartitionTable};
 use services::caller::Session;
 
 /// What the live Leadership page shows, before it is drawn.
@@ -64,9 +64,10 @@ impl Kafka {
         if has_changed_since(&live.leaders, display.table.at) {
             display.sentence.clear();
         }
+        let shortfall = describe_shortfall(&live.leaders, &display.table);
         let context = self.analyzer.open_context(&cluster.ledger, state);
         let mut reading = leadership::draw_page_reading(&context, live.leaders).await?;
-        reading.caveats.extend(live.placement_problem);
+        reading.caveats.extend(live.placement_problem.into_iter().chain(shortfall));
         reading.placement = Some(display);
         reading.wants_fetch = live.wants_fetch;
         Ok(FollowedPage { problem: live.problem, reading: Some(reading), ..page })
@@ -89,8 +90,13 @@ impl Kafka {
             )
         })?;
         let mut table = tabulate_partitions(&live.placement, &live.ask);
-        let choice = Some(live.leaders.choice).filter(|choice| *choice != PartitionChoice::Cluster);
-        leadership::annotate_file(&mut table, choice.map(|choice| choice.describe()).as_deref());
+        let shown = display_placement(&live.placement, &live.leaders.choice, &live.ask).table;
+        let population = match &live.leaders.choice {
+            PartitionChoice::Cluster => describe_shortfall(&live.leaders, &shown)
+                .map(|_| leadership::EXPORTED_TOPICS.to_owned()),
+            choice => Some(choice.describe()),
+        };
+        leadership::annotate_file(&mut table, population.as_deref());
         Ok(table)
     }
 
@@ -177,6 +183,11 @@ pub(super) fn is_on_record(state: &State, choice: &PartitionChoice) -> bool {
         || queries.any(|text| {
             origin_of(text).is_some() && PartitionChoice::of_query(text).as_ref() == Some(choice)
         })
+}
+
+fn describe_shortfall(leaders: &Leaders, table: &PartitionTable) -> Option<String> {
+    let counts = leaders.brokers.iter().filter_map(|broker| broker.led);
+    leadership::describe_shortfall(table, counts.fold(0, u64::saturating_add))
 }
 
 /// Whether a count differs between `earlier` and the time that is shown.
