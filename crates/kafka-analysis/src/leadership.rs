@@ -41,7 +41,7 @@ use self::kinds::{
 pub use self::leaders::{
     continue_leaders, join_cluster, load_stored_leaders, rewind_leaders, start_leaders,
 };
-pub use self::live::{draw_page_reading, find_shortfall, list_partition_names, place_counts};
+pub use self::live::{draw_page_reading, list_partition_names, place_counts};
 pub use self::model::{chart_leaders, write_headline};
 pub use self::partitions::{EXPORTED_TOPICS, annotate_file, describe_shortfall};
 pub use self::proof::load_document_figure;

@@ -3,7 +3,6 @@
 use super::Loader;
 use super::marks::to_marker;
 use super::model::{chart_leaders, write_headline};
-use super::partitions::describe_shortfall;
 use crate::list_metric_names;
 use analysis::framework::registry::{Context, Lookup, Source};
 use charts::{LeadershipChart, LeadershipLayout};
@@ -12,7 +11,6 @@ use kafka::placement::{CountedBroker, Moment, Placement, PlacementQueries};
 use service_types::error::ApiError;
 use service_types::kafka_readings::{DrawnChart, PageReading, PartitionNames};
 use service_types::leaders::{Balance, BrokerLeaders, BrokerState, CoarseHistory, Leaders};
-use service_types::placement::PartitionTable;
 use service_types::plan::{DEFAULT_POINTS, choose_step};
 use std::collections::BTreeSet;
 
@@ -58,11 +56,6 @@ pub fn place_counts(leaders: &Leaders, then: Option<Micros>) -> Placement {
     let then = then.or(leaders.find_history().map(|window| window.start));
     let times: BTreeSet<Micros> = then.into_iter().chain([leaders.at]).collect();
     Placement::from_moments(&times.into_iter().map(count).collect::<Vec<_>>())
-}
-
-/// Says that a table has only some of the partitions that `leaders` counts, if it does.
-pub fn find_shortfall(leaders: &Leaders, table: &PartitionTable) -> Option<String> {
-    describe_shortfall(table, leaders.brokers.iter().filter_map(|broker| broker.led).sum())
 }
 
 /// The topics and groups that kafka_exporter has for a lookup.
