@@ -53,7 +53,7 @@ test("a fetch quota on one broker, while all are slower", async (context) => {
 
   await context.test("before the fault, no broker is named", async () => {
     const { summary, advice, first_slow_stage } = await compare("17:52:00", "17:57:30", "17:36:00", "17:46:00");
-    assert.deepEqual([summary, first_slow_stage], [ALIKE, null]);
+    assert.deepEqual([summary, first_slow_stage], [ALIKE, undefined]);
     assert.doesNotMatch(advice, /events-broker/);
     const p75 = 'quantile_over_time(0.5, kafka_network_requestmetrics_remotetimems{request="Produce",quantile="0.75",pod=~".*broker.*"}[330s])';
     const [, ...range] = advice.match(/between (\d+) ms and (\d+) ms/).map(Number);
