@@ -473,8 +473,8 @@ const reads = [
   ["/leadership/chart.json?part=scrapes&of=none-such", [401, 404, 422, 422, 422, 422, 422]],
   ["/leadership/chart.svg?part=ranking&of=E-1", MEMBERS],
   ["/leadership/table.csv?of=E-1&part=partitions", MEMBERS_PAGE],
-  // This incident is not followed, so it has no live table.
-  ["/leadership/partitions.csv", MEMBERS_PAGE.map((status) => (status === 200 ? 404 : status))],
+  // Members get as far as hearing that the source has no leader counts.
+  ["/leadership/partitions.csv", MEMBERS_PAGE.map((status) => (status === 200 ? 422 : status))],
   ["/people", MEMBERS_PAGE],
   ["/traps", MEMBERS_PAGE],
   ["/playbooks", MEMBERS_PAGE],

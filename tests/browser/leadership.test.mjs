@@ -342,14 +342,16 @@ test("the stream's owner queries the demo's leadership", async (t) => {
   assert.equal(await readCount(page, "broker-a"), "1,649");
 });
 
-test("a leader with more partitions than were fetched offers to fetch its own", async (t) => {
-  const { context, page } = await demo.open(browser, "demo-metrics", `${path}?topics=group:replicator-1&minute=2026-09-10T13:30:00Z`);
+test("a group is fetched for the time shown, and then more of one leader's partitions", async (t) => {
+  const { context, page } = await demo.open(browser, "demo-metrics", `${path}?minute=2026-09-10T13:30:00Z`);
   t.after(() => context.close());
-  const fetchPartitions = () => Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Fetch the partitions" }).click()]);
-  await fetchPartitions();
+  const press = (name) => Promise.all([page.waitForEvent("load"), page.getByRole("button", { name, exact: true }).click()]);
+  await choosePartitions(page, "another consumer group…");
+  await page.getByRole("combobox", { name: "Consumer group" }).fill("replicator-1");
+  await press("Show");
   // By the account, broker-a leads 864 of the job's partitions. Five are listed at first, and at most 500.
   await findTable(page).getByRole("link", { name: "859 more" }).click();
   await findTable(page).getByText(", not fetched").waitFor();
-  await fetchPartitions();
+  await press("Fetch the partitions");
   await findTable(page).getByText("364 more, too many to list").waitFor();
 });
