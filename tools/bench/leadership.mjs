@@ -122,7 +122,7 @@ async function measureOverview({ server, prometheus, counter }, slug, headline) 
 }
 
 /**
- * Loads the Leadership page with `params`, which must list partitions of the broker that took over.
+ * Loads the Leadership page with `params`, which must list the writes of the broker that took over.
  * @param {LargeCluster} cluster
  * @param {string} slug
  * @param {Record<string, string>} params
@@ -134,7 +134,7 @@ async function measurePage({ server }, slug, params, report) {
     const before = await readCpuSeconds([server.pid]);
     for (let load = 0; load < loads; load += 1) {
       const page = await (await server.ada.get(`/i/${slug}/leadership?${new URLSearchParams(params)}`)).text();
-      assert.match(page, /Partitions by leader.*main-kafka-1.*topic-0-\d/s, "the page lists no partitions");
+      assert.match(page, /Partitions by leader.*main-kafka-1.*\d\/s/s, "the page lists no writes");
     }
     return (1000 * ((await readCpuSeconds([server.pid])) - before)) / loads;
   }

@@ -124,11 +124,14 @@ impl<'a> Listing<'a> {
     }
 
     pub fn write_table(&self) -> PartitionTable {
+        let leaders: Vec<LeaderRow> =
+            self.groups.iter().map(|group| self.write_leader(group)).collect();
+        let is_bare = |row: &LeaderRow| row.rows.is_empty() && row.writes.or(row.lag).is_none();
         PartitionTable {
             at: self.at,
             since: self.find_since(),
-            has_only_counts: self.groups.iter().all(|group| group.partitions.is_empty()),
-            leaders: self.groups.iter().map(|group| self.write_leader(group)).collect(),
+            has_only_counts: leaders.iter().all(is_bare),
+            leaders,
         }
     }
 

@@ -233,12 +233,18 @@ impl PlacementQueries {
         for (part, metric) in [(Part::InSync, IN_SYNC), (Part::Replicas, REPLICAS)] {
             rows.extend(vectors.select(metric).map(|selector| part.tag(&merge(&selector))));
         }
-        let shown = if census.partitions <= MAX_ROWS {
-            leaders
+        let mut shown = Vec::new();
+        if census.partitions <= MAX_ROWS {
+            shown.push(leaders);
         } else {
-            vectors.choose_rows(census, focus)
-        };
-        parts.push(format!("(({}) and on {PARTITION} ({shown}))", rows.join(" or ")));
+            // Every selector reads all partitions, so beyond the budget the source would time out.
+            shown.extend(census.is_cheap().then(|| vectors.choose_rows(census)));
+            shown.extend(focus.map(|focus| vectors.choose_focused_rows(census, focus)));
+        }
+        if !shown.is_empty() {
+            let [rows, shown] = [rows, shown].map(|operands| operands.join(" or "));
+            parts.push(format!("(({rows}) and on {PARTITION} ({shown}))"));
+        }
         let addresses =
             vectors.select_brokers().map(|info| format!("max by (id, address) ({info})"));
         parts.extend(addresses.map(|addresses| Part::Brokers.tag(&addresses)));
@@ -361,7 +367,7 @@ impl Vectors<'_> {
 
     /// Of each leader, the partitions that lag most, and those that lag most among the ones that
     /// have moved.
-    fn choose_rows(&self, census: &Census, focus: Option<&Focus>) -> String {
+    fn choose_rows(&self, census: &Census) -> String {
         let (first, last) = (self.at(" @ start()"), self.at(" @ end()"));
         // Without a list of the brokers, there may be many.
         let rows = MAX_ROWS.checked_div(census.brokers).unwrap_or(1).max(1);
@@ -373,16 +379,18 @@ impl Vectors<'_> {
         );
         chosen
             .extend(last.write_leaderless().map(|offline| format!(" or topk({rows}, {offline})")));
-        if let Some(Focus { leader, at }) = focus {
-            let modifier = format!(" @ {}", at.secs());
-            let then = self.at(&modifier);
-            chosen += &format!(
-                " or topk({MAX_FOCUSED_ROWS}, {} and on {PARTITION} ({} == {leader}))",
-                then.rank(),
-                then.write_leaders()
-            );
-        }
         chosen
+    }
+
+    /// The partitions of one leader. Where the source can afford it, those that lag most come first.
+    fn choose_focused_rows(&self, census: &Census, Focus { leader, at }: &Focus) -> String {
+        let modifier = format!(" @ {}", at.secs());
+        let then = self.at(&modifier);
+        let mut led = format!("{} == {leader}", then.write_leaders());
+        if census.is_cheap() {
+            led = format!("{} and on {PARTITION} ({led})", then.rank());
+        }
+        format!("topk({MAX_FOCUSED_ROWS}, {led})")
     }
 }
 
@@ -417,7 +425,7 @@ mod tests {
         let focus = Focus { leader: 2, at: Micros::from_secs(600) };
         let long_pattern = format!("/{}.*/", "a".repeat(MAX_PATTERN_BYTES));
         for choice in ["*", "a.b,c", r#"group:a"} or up{"#, &long_pattern] {
-            let query = plan(choice, 30_000, Some(&focus));
+            let query = plan(choice, 5_000, Some(&focus));
             let text = query.ask.text();
             assert!(is_placement_query(text) && text.len() < MAX_QUERY_CHARS);
             assert_eq!(PartitionChoice::of_query(text), PartitionChoice::parse(choice));
@@ -425,10 +433,11 @@ mod tests {
     }
 
     #[test]
-    fn a_large_choice_gets_longer_steps_and_only_some_rows() {
+    fn a_large_choice_gets_longer_steps_and_fewer_rows() {
         let (small, large) = (plan("*", 12, None), plan("*", 30_000, None));
         assert_eq!(small.ask, QuerySpec::promql_range(small.ask.text(), 30));
         assert_eq!(large.ask, QuerySpec::promql_range(large.ask.text(), 600));
-        assert!(large.ask.text().contains("topk") && !small.ask.text().contains("topk"));
+        assert!(plan("*", 5_000, None).ask.text().contains("topk"));
+        assert!(small.ask.text().contains(IN_SYNC) && !large.ask.text().contains(IN_SYNC));
     }
 }
