@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { toTime } from "../support/alerts.mjs";
 import { startSolo } from "../support/forms.mjs";
+import { waitForIdle } from "../support/idle.mjs";
 import { listNotifications, startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 import { assertBecomes, assertFits, countRows, readLeaderCounts } from "../support/wall.mjs";
@@ -52,7 +53,7 @@ test("thirty brokers", async (context) => {
   const openWall = async () => (await server.open(browser, ada, `/i/${incident.slug()}/wall`)).page;
   let page = await openWall();
 
-  await context.test("in the first minute, the missing and the overloaded broker stand out, and the others are folded", async () => {
+  await context.test("in the first minute, the missing broker and the one that took over stand out, and the others are folded", async () => {
     await page.getByRole("region", { name: "Leadership per broker" }).filter({ hasText: /kafka-17 has been missing.*kafka-23 leads 2,400.*28 others/s }).waitFor();
     // No controller gives the total, which must not keep the counts from being live.
     await see(page, /^Now$/);
@@ -82,6 +83,8 @@ test("thirty brokers", async (context) => {
   });
 
   await context.test("the note shows at least its four newest entries, however long they are", async () => {
+    // An action's verdict is an entry too, and must not arrive after the updates.
+    await waitForIdle(server);
     for (const number of countTo(4)) await send("write-paragraph", { text: `Update ${number}. ${LONG_TEXT}` });
     await see(page, "Update 4.");
     await assertFits(page);
