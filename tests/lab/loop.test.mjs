@@ -184,7 +184,7 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   const exporter = `E-${brokers.slice(2) - 1}`;
   await ada.answered(slug, exporter);
   const html = await (await ada.get(`/i/${slug}/leadership`)).text();
-  assert.match(html, /Leadership is even: each broker leads \d+ to 984 of 9,784 partitions/);
+  assert.match(html, /broker-d leads 978 of 9,784 partitions, 1\.00 times an even share, and is blocked/);
   assert.doesNotMatch(html, /disagree about/);
   assert.deepEqual(complaints, []);
 });
