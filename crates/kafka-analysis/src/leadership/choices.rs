@@ -1,11 +1,9 @@
 //! Finds the stored readings that count a choice of partitions. No other counts stand in for them.
 
 use super::Loader;
-use super::analysis::{ClusterAnalysis, invalid_parameter};
+use super::analysis::invalid_parameter;
 use super::kinds::{find_unfiltered_source, is_text, may_name_partitions};
 use super::reading::{LeadershipReading, Topics};
-use evidence::display::format_grouped;
-use evidence::time::Micros;
 use kafka::PartitionChoice;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -13,8 +11,6 @@ use service_types::error::ApiError;
 
 /// Each reading that names partitions must be parsed to see whether it has the chosen ones.
 const MAX_FILTERED_READINGS: usize = 4;
-/// Leadership may have changed between two counts that are further apart.
-const SAME_TIME_SECS: u64 = 60;
 
 /// The partitions that a reading was asked for. `None` if no choice describes them.
 pub(super) fn find_counted(state: &State, id: EvidenceId) -> Option<PartitionChoice> {
@@ -139,38 +135,5 @@ impl Loader<'_> {
             );
         }
         Ok(text)
-    }
-
-    /// How much of the whole cluster a broker leads that has more than its share of the chosen partitions.
-    pub(super) async fn compare_with_cluster(
-        &self,
-        analysis: &ClusterAnalysis,
-        headline: &str,
-        readings: &[EvidenceId],
-    ) -> Option<String> {
-        analysis.population.as_ref()?;
-        let (chosen, shown_at) = (&analysis.snapshot.distribution, analysis.snapshot.at);
-        let totals = chosen.totals()?;
-        let (broker, _) = *totals.by_load().first().filter(|(_, led)| totals.is_skewed(*led))?;
-        let is_near = |at: &Micros| at.secs().abs_diff(shown_at.secs()) <= SAME_TIME_SECS;
-        // Imported output may list only some topics.
-        let covers_time = |id: &EvidenceId| {
-            let window = self.state.find_run(*id).map(|run| run.query.window);
-            window.is_some_and(|window| is_near(&shown_at.max(window.start).min(window.end)))
-        };
-        let other_clusters = self.limit_to_cluster(analysis.snapshot.id).other_clusters;
-        let mut candidates: Vec<EvidenceId> = readings.to_vec();
-        candidates.retain(|id| covers_time(id) && !other_clusters.contains(id));
-        let reading = self.load_reading_of(&PartitionChoice::Cluster, &candidates).await?;
-        let at = reading.nearest(shown_at).filter(is_near)?;
-        let cluster = reading.distribution(at, &analysis.known);
-        let label = chosen.label(broker);
-        let mut brokers = cluster.counts().brokers.iter();
-        let same = brokers.find(|other| {
-            other.has_name(&broker.id, &analysis.known) || cluster.label(other) == label
-        })?;
-        let subject = if headline.starts_with(&format!("{label} ")) { "it" } else { &label };
-        let [led, total] = [same.led?, cluster.totals()?.led()].map(format_grouped);
-        Some(format!("In the whole cluster, {subject} leads {led} of {total}."))
     }
 }

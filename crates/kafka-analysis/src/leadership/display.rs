@@ -123,7 +123,7 @@ async fn draw_page(
         let chart = analysis.to_chart();
         (display.headline, display.caveats) = write_banner(analysis, &chart, notices);
         let loader = Loader::new(context.evidence());
-        let cluster = loader.compare_with_cluster(analysis, &display.headline, &readings).await;
+        let cluster = loader.describe_cluster(analysis, &display.headline, &readings).await;
         display.caveats.splice(..0, cluster);
         display.caveats.extend(placement.shortfall.clone());
         display.placement = Some(placement.display.clone());

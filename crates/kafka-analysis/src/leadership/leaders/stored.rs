@@ -1,8 +1,9 @@
 //! The counts that the overview shows of stored evidence.
 
-use super::chosen::{MAX_SECS_APART, join_cluster};
+use super::chosen::{MAX_SECS_APART, compare_with_cluster, join_cluster};
 use super::{cut_periods, list_stored_spans, summarize, write_caveats};
 use crate::leadership::Loader;
+use crate::leadership::analysis::ClusterAnalysis;
 use crate::leadership::cards::MAX_SEARCHED_BYTES;
 use crate::leadership::choices::find_counted;
 use crate::leadership::populations::PartitionSet;
@@ -10,7 +11,7 @@ use crate::leadership::reading::LeadershipReading;
 use crate::placement::list_alert_choices;
 use analysis::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use evidence::time::Micros;
-use kafka::{Broker, PartitionChoice};
+use kafka::{Broker, Distribution, PartitionChoice};
 use ledger::id::EvidenceId;
 use service_types::error::ApiError;
 use service_types::leaders::{BrokerState, Leaders};
@@ -45,6 +46,32 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
 }
 
 impl Loader<'_> {
+    /// The whole cluster's count at the time of an analysis of some partitions, to follow its `headline`.
+    pub(in crate::leadership) async fn describe_cluster(
+        &self,
+        analysis: &ClusterAnalysis,
+        headline: &str,
+        readings: &[EvidenceId],
+    ) -> Option<String> {
+        analysis.population.as_ref()?;
+        let shown_at = analysis.snapshot.at;
+        let is_near = |at: &Micros| (at.secs() - shown_at.secs()).abs() <= MAX_SECS_APART;
+        // Imported output has no window, and may list only some topics.
+        let covers_time = |id: &EvidenceId| {
+            let window = self.state.find_run(*id).map(|run| run.query.window);
+            window.is_some_and(|window| is_near(&shown_at.max(window.start).min(window.end)))
+        };
+        let other_clusters = self.limit_to_cluster(analysis.snapshot.id).other_clusters;
+        let mut candidates: Vec<EvidenceId> = readings.to_vec();
+        candidates.retain(|id| covers_time(id) && !other_clusters.contains(id));
+        let reading = self.load_reading_of(&PartitionChoice::Cluster, &candidates).await?;
+        let cluster =
+            reading.distribution(reading.nearest(shown_at).filter(is_near)?, &analysis.known);
+        let count = |distribution: &Distribution| summarize(distribution, shown_at, |_| None);
+        let joined = join_cluster(count(&analysis.snapshot.distribution), Some(count(&cluster)));
+        compare_with_cluster(&joined, headline)
+    }
+
     /// Passes over the queries that choose partitions.
     async fn read_cluster(&self, readings: &[EvidenceId]) -> Option<Leaders> {
         let may_count_all = |id: &EvidenceId| {

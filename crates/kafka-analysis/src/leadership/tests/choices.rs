@@ -30,7 +30,7 @@ async fn a_choice_finds_its_reading_and_is_named_in_the_finding_and_the_file() {
     let store = TestStore(&fixture.blobs, &fixture.ledger, &fixture.state);
     let loader = Loader::new(&store);
     let readings = loader.list_readings().await;
-    let line = loader.compare_with_cluster(&view.analysis, "broker 1 leads", &readings).await;
+    let line = loader.describe_cluster(&view.analysis, "broker 1 leads", &readings).await;
     assert_eq!(line.as_deref(), Some("In the whole cluster, it leads 15 of 27."));
 }
 
