@@ -197,8 +197,34 @@ test("a review stays in the reviewer's inbox until it is finished, although the 
   await edit({ ask_for_review: { reviewer: benId } });
   await rest.call("/status", { status: "closed", reason: "Done." });
   assert.deepEqual([await listTasks(server.ada), await listTasks(server.ben)], [[], ["Ada asks you to review the post-mortem"]]);
-  await edit("finish_review", server.ben);
+  await edit({ approve: {} }, server.ben);
   assert.deepEqual(await listTasks(server.ben), []);
+});
+
+test("a review shows its answer and what has changed since, and only a bundle has its comment", async () => {
+  const { slug, send, read, edit } = await openIncident();
+  const readNotices = async () => (await (await server.ada.get(`/rpc/report-screen?slug=${slug}`)).json()).view.editor.notices.replace(/<.*?>/g, "");
+  await send("set-role", { member: benId, role: "responder" });
+  await edit({ ask_for_review: { reviewer: benId } });
+  assert.match(await readNotices(), /^Waiting for a review by Ben\. Ada asked on .* UTC\.$/);
+  await assert.rejects(send("comment-on-report", { text: " " }, server.ben), /422/);
+  await send("comment-on-report", { text: `Explain ${WORD}.` }, server.ben);
+  assert.match(await readNotices(), new RegExp(`^Ben commented on the report on .* UTC\\.Explain ${WORD}\\.$`));
+  assert.match(await read("people?dialog=inbox"), /Ben commented on the post-mortem/);
+  assert.doesNotMatch(await read(`post-mortem.md?${ALL_APPENDICES}`), new RegExp(WORD));
+  assert.match(await read("post-mortem.json"), new RegExp(WORD));
+  await confirmRedaction(server.ada.send, { slug, text: WORD, why: "A secret." });
+  assert.match(await readNotices(), /Explain \[redacted\]\.$/);
+
+  const { seq } = await edit({ write: { section: "impact", text: "Orders failed." } });
+  await assert.rejects(edit({ approve: { base: seq - 1 } }, server.ben), /409.*Impact/);
+  await edit({ approve: { base: seq } }, server.ben);
+  await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
+  assert.match(await readNotices(), /^Ben approved the report on [^.]* UTC\.$/);
+  await send("write-stand", { text: "It is back." });
+  assert.match(await readNotices(), /UTC\. The incident’s record has changed since\.$/);
+  await edit({ write: { section: "impact", text: "All orders failed." } });
+  assert.match(await readNotices(), /UTC\. It has been edited since\.$/);
 });
 
 test("open suggestions are one task for the coordinator, the agent's owner and the authors", async () => {

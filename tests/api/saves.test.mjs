@@ -32,6 +32,7 @@ for (const [endpoint, field, others] of [
   ["mark-root-cause", "conclusion", { hypothesis: "H-1" }],
   ["write-steps", "steps[0][text]", { hypothesis: "H-1", "steps[0][position]": 1, "steps[0][role]": "cause", "steps[0][finding]": "F-1" }],
   ["save-follow-up", "form[owner]", { "form[id]": Object.keys((await readState()).follow_ups)[0] }],
+  ["save-follow-up", "form[text]", { "form[id]": Object.keys((await readState()).follow_ups)[0] }],
 ]) {
   test(`${endpoint} ${field}: the second save from one base is refused, and one without a base is not`, async () => {
     const save = await openForm(ada, endpoint);

@@ -243,6 +243,8 @@ const writes = [
   ["save-report-section", { section: "background", text }, CONTRIBUTORS],
   ["add-report-section", { heading: "Lessons", text }, CONTRIBUTORS],
   ["suggest-for-report", { section: "summary", text }, CONTRIBUTORS],
+  ["comment-on-report", { text }, CONTRIBUTORS],
+  ["share-open-sections", { tab: "1", sections: "summary" }, CONTRIBUTORS],
   ["set-report-title", { title: "Slow disks", owner: "Storage" }, CONTRIBUTORS],
   ["preview-figure", { "figure[shows]": "![](E-2)" }, MEMBERS],
   ["change-figure", { section: "key-chart", slot: '{"generated":"E-2"}', "figure[shows]": "![](E-2)", remove: "true" }, CONTRIBUTORS],

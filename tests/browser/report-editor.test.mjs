@@ -106,6 +106,15 @@ test("a colleague's changes leave an open form alone, and both texts of one sect
   assert.match(await exportReport(), /Orders were late\.[^]*By both\./);
 });
 
+test("a section says who last wrote it, and who has it open until they close its form", async () => {
+  await section(ben, "Summary").getByText("Last written by Ada").waitFor();
+  await link(ada, "Edit Summary").press("Enter");
+  const presence = "Ada has “Summary” open.";
+  for (const place of [section(ben, "Summary"), ben.getByRole("region", { name: "Outline" })]) await place.getByText(presence).waitFor();
+  await button(ada, "Cancel").click();
+  await waitUntilGone(section(ben, "Summary").getByText(presence));
+});
+
 test("a refused save keeps the text and names the limit", async () => {
   const tooLong = "word ".repeat(4001);
   await startWriting(ada, "Impact", tooLong);
@@ -151,17 +160,22 @@ test("the title, a heading and an audience are changed", async () => {
   assert.match(await exportReport("profile=management"), /^# .*A lock stalled the orders[^]*## Background/);
 });
 
-test("a reviewer makes a remark and finishes the review", async () => {
+test("a reviewer makes a remark, comments and approves, and the author sees each state", async () => {
   await link(ada, "Ask for review").click();
   await submitDialog(dialog(ada), "Ask");
-  await button(ben, "Finish review").waitFor();
+  await ada.getByText("Waiting for a review by Ben.").waitFor();
   await chooseFromMenu(ben, "Actions for Summary", "Suggest a change");
   await ben.getByRole("textbox", { name: "Remark" }).fill("Say why.");
   await save(ben);
   const [suggestion] = (await readSection("summary")).suggestions;
   assert.deepEqual([suggestion.text, suggestion.remark], ["", "Say why."]);
-  await button(ben, "Finish review").click();
-  await waitUntilGone(button(ben, "Finish review"));
+  await link(ben, "Comment").click();
+  await dialog(ben).getByRole("textbox", { name: "Comment" }).fill("The <b>impact</b> is vague.");
+  await submitDialog(dialog(ben), "Send");
+  await ada.getByRole("main").getByText(/Ben commented on the report.*The <b>impact<\/b> is vague\./).waitFor();
+  await button(ben, "Approve").click();
+  await ada.locator(".notice.success").getByText("Ben approved the report").waitFor();
+  await waitUntilGone(button(ben, "Approve"));
 });
 
 test("a suggested draft is accepted and published in three actions", async () => {
@@ -209,7 +223,7 @@ test("that sheet prints and copies the text of the preview", async () => {
   for (const type of ["text/html", "text/plain"]) {
     const copied = await ada.evaluate(async (type) => (await (await navigator.clipboard.read())[0].getType(type)).text(), type);
     assert.match(copied, /By both\./);
-    assert.doesNotMatch(copied, /Unaccepted|Unsaved|Say why|Reword|Leave out|Change figure|Actions for|happening again/);
+    assert.doesNotMatch(copied, /Unaccepted|Unsaved|Say why|Reword|Leave out|Change figure|Actions for|Last written|Ben approved|happening again/);
   }
 });
 

@@ -14,7 +14,7 @@ use super::request::{execute, invalid, now, parse_due_time, parse_id, request_co
 #[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, FollowUpCommand, ReportCommand, ReportField};
+use ledger::model::command::{Command, FollowUpCommand, ItemCommand, ReportCommand, ReportField};
 #[cfg(feature = "ssr")]
 use ledger::model::publication::Appendix;
 #[cfg(feature = "ssr")]
@@ -97,7 +97,8 @@ pub async fn accept_for_customers(
 pub struct FollowUpForm {
     /// The follow-up to update. Without it, one is created from `text` and `answers`.
     id: Option<FollowUpId>,
-    text: String,
+    /// An update without it keeps the text.
+    text: Option<String>,
     answers: String,
     priority: String,
     owner: String,
@@ -113,17 +114,18 @@ pub async fn save_follow_up(
 ) -> Result<CommandResult, ApiError> {
     let FollowUpForm { id, text, answers, priority, owner, due, ticket } = form;
     let due = parse_due_time("due", &due, now()?)?;
+    let edit = id.zip(text.clone());
+    let edit =
+        edit.map(|(id, text)| Command::Item(ItemCommand::EditText { item: id.into(), text }));
+    let text = text.unwrap_or_default();
     let command = Command::Report(ReportCommand::FollowUp(match id {
         Some(follow_up) => FollowUpCommand::Assign { follow_up, owner, due, ticket },
         None => FollowUpCommand::Record { text, answers: parse_id(&answers)?, owner, due, ticket },
     }));
     let batch = Batch::saving(command, id.map(AnyId::from), move |item| {
         let AnyId::FollowUpId(follow_up) = item else { return Vec::new() };
-        let priority = priority.clone();
-        vec![Command::Report(ReportCommand::FollowUp(FollowUpCommand::Prioritize {
-            follow_up,
-            priority,
-        }))]
+        let prioritize = FollowUpCommand::Prioritize { follow_up, priority: priority.clone() };
+        edit.iter().cloned().chain([Command::Report(ReportCommand::FollowUp(prioritize))]).collect()
     });
     execute(slug, command_id, batch).await
 }

@@ -10,7 +10,9 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
+use service_types::presence::OpenSection;
 use service_types::records::Page;
+use std::collections::BTreeSet;
 
 #[cfg(feature = "ssr")]
 use super::load_snapshot;
@@ -45,10 +47,7 @@ pub async fn read_report_screen(
     let is_author = at.is_none() && may_write(&snapshot.frame, &snapshot.frame.header);
     let view = if is_author && !is_preview && profile != Profile::Customer {
         let draft = load_draft(&snapshot, profile).await?;
-        ReportScreen {
-            editor: Some(draw_editor(&slug, &snapshot.state, &draft)),
-            preview: draft.preview,
-        }
+        ReportScreen { editor: Some(draw_editor(&snapshot, &draft)), preview: draft.preview }
     } else {
         let appendices = snapshot.state.list_chosen_appendices();
         ReportScreen { editor: None, preview: load_preview(&snapshot, profile, appendices).await? }
@@ -95,12 +94,35 @@ pub async fn edit_report(
         if let ReportEdit::Write { base, .. }
         | ReportEdit::WriteReworded { base, .. }
         | ReportEdit::Restore { base, .. }
-        | ReportEdit::Accept { base, .. } = edit
+        | ReportEdit::Accept { base, .. }
+        | ReportEdit::Approve { base } = edit
         {
             *base = base.or(seen);
         }
     }
     execute(slug, command_id, edits.iter().map(ReportEdit::to_command).collect::<Vec<_>>()).await
+}
+
+/// Ends the caller's review without an approval.
+#[server(prefix = "/rpc", endpoint = "comment-on-report")]
+pub async fn comment_on_report(
+    slug: Slug,
+    command_id: CommandId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, ReportEdit::Comment { text: normalize(&text) }.to_command()).await
+}
+
+/// `tab` tells the caller's browser tabs apart. `sections` has keys that are separated by spaces.
+#[server(prefix = "/rpc", endpoint = "share-open-sections", output = Text)]
+pub async fn share_open_sections(
+    slug: Slug,
+    tab: i64,
+    #[server(default)] sections: String,
+) -> Result<BTreeSet<OpenSection>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let sections: Vec<_> = sections.split_whitespace().map(SectionKey::from).collect();
+    backend.incidents.share_open_sections(&session, &slug, tab, &sections).await
 }
 
 /// What the form of a section began with.

@@ -6,28 +6,38 @@ mod controls;
 mod menus;
 mod notes;
 mod rail;
+mod reviews;
 
 pub(crate) use controls::InlineControls;
 
 use super::html::{Html, html};
 use super::report_screen::{EditorScreen, FormStart, SectionScreen};
-use ledger::id::Slug;
+use ledger::id::{ActorId, Slug};
+use ledger::model::actor::Names;
 use ledger::model::authoring::SectionKey;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
 use ledger::text::one_line;
 use report::draft::{DraftSection, ReportDraft, SectionKind};
+use services::backend::IncidentSnapshot;
+use views::context::find_name;
 
 /// A draft, as it is edited for one audience.
 #[derive(Clone, Copy)]
 struct Sheet<'a> {
     slug: &'a Slug,
     state: &'a State,
+    names: &'a Names,
+    viewer: &'a ActorId,
     draft: &'a ReportDraft,
     profile: Profile,
 }
 
 impl<'a> Sheet<'a> {
+    fn name(self, person: &ActorId) -> String {
+        find_name(self.names, person).unwrap_or_else(|| person.0.clone())
+    }
+
     fn is_for_audience(self, section: &DraftSection) -> bool {
         self.profile == Profile::Internal || section.is_for_management
     }
@@ -42,12 +52,14 @@ impl<'a> Sheet<'a> {
     }
 }
 
-pub(crate) fn draw_editor(slug: &Slug, state: &State, draft: &ReportDraft) -> EditorScreen {
-    let sheet = Sheet { slug, state, draft, profile: draft.preview.page.profile };
+pub(crate) fn draw_editor(snapshot: &IncidentSnapshot, draft: &ReportDraft) -> EditorScreen {
+    let IncidentSnapshot { frame, state, names, .. } = snapshot;
+    let (slug, viewer, profile) = (&frame.slug, &frame.me.actor.id, draft.preview.page.profile);
+    let sheet = Sheet { slug, state, names, viewer, draft, profile };
     EditorScreen {
         title: draft.title.clone(),
         owner: draft.owner.clone(),
-        notices: notes::draw_reviews(draft) + notes::offer_all_suggestions(sheet),
+        notices: reviews::draw_reviews(sheet) + notes::offer_all_suggestions(sheet),
         sections: draft.sections.iter().map(|section| draw_section(sheet, section)).collect(),
         closing: adopt(&draft.closing_html),
         questions: draft.questions.clone(),

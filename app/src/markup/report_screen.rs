@@ -23,7 +23,7 @@ pub struct ReportScreen {
 pub(crate) struct EditorScreen {
     pub title: String,
     pub owner: String,
-    /// The open reviews and suggestions.
+    /// The reviews, and the open suggestions.
     pub notices: Html,
     /// Includes those that are not shown, so that a form stays open if its section is removed.
     pub sections: Vec<SectionScreen>,
@@ -56,7 +56,7 @@ pub(crate) struct SectionScreen {
     pub tools: Html,
     /// What the export has, or else the question that the section asks.
     pub text: Html,
-    /// What needs a decision.
+    /// Who last wrote the text, and what needs a decision.
     pub notes: Html,
     /// Says who reads the section, and how it is written.
     pub hint: String,

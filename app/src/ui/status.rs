@@ -24,6 +24,17 @@ impl Tone {
             Self::Neutral => "neutral",
         }
     }
+
+    /// The icon of a notice.
+    pub(crate) fn icon(self) -> Icon {
+        match self {
+            Self::Danger => Icon::Stop,
+            Self::Warning => Icon::Warn,
+            Self::Success => Icon::Ok,
+            Self::Unknown => Icon::Ask,
+            Self::Info | Self::Neutral => Icon::Flag,
+        }
+    }
 }
 
 /// A label on a tinted background.
@@ -43,15 +54,8 @@ pub(super) fn label(class: &str, tone: Tone, symbol: Icon, text: &str) -> AnyVie
 
 pub(crate) fn notice(tone: Tone, content: impl IntoView) -> AnyView {
     fn render(tone: Tone, content: AnyView) -> AnyView {
-        let symbol = match tone {
-            Tone::Danger => Icon::Stop,
-            Tone::Warning => Icon::Warn,
-            Tone::Success => Icon::Ok,
-            Tone::Unknown => Icon::Ask,
-            Tone::Info | Tone::Neutral => Icon::Flag,
-        };
         let class = format!("notice {}", tone.class());
-        view! { <div class=class>{icon(symbol)} <p>{content}</p></div> }.into_any()
+        view! { <div class=class>{icon(tone.icon())} <p>{content}</p></div> }.into_any()
     }
     render(tone, content.into_any())
 }

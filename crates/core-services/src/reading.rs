@@ -1,5 +1,6 @@
 //! Lists and searches incidents, and gives a caller their states and their live events.
 
+mod presence;
 mod service;
 pub mod subscription;
 

@@ -13,7 +13,7 @@ use ledger::id::AnyId;
 use ledger::model::authoring::{FigureSlot, PastBelief, SectionKey, Suggestion};
 use ledger::text::figure::Figure;
 use serde::{Deserialize, Serialize};
-use views::parts::{Attribution, Person};
+use views::parts::Attribution;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReportDraft {
@@ -31,8 +31,6 @@ pub struct ReportDraft {
     /// The rows that the timeline could have, but does not.
     pub other_rows: Vec<OtherRow>,
     pub unused: Vec<UnusedItem>,
-    /// The people whose review is awaited.
-    pub reviewers: Vec<Person>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

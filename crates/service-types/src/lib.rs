@@ -11,6 +11,7 @@
 //! | `consumer_groups`, `leaders`, `kafka_readings` | Kafka |
 //! | `alerts`, `related`, `scope` | Alerts, related incidents, and where scans look |
 //! | `sign_in`, `credentials` | The access of people and their agents |
+//! | `presence` | Who has which section of the post-mortem open |
 //! | `audit`, `storage` | Administration |
 
 pub mod alerts;
@@ -31,6 +32,7 @@ pub mod numbers;
 pub mod placement;
 pub mod plan;
 pub mod playbooks;
+pub mod presence;
 pub mod records;
 pub mod related;
 pub mod restrictions;

@@ -5,10 +5,13 @@ use crate::caller::Session;
 use async_trait::async_trait;
 use evidence::time::{Micros, Zone};
 use ledger::id::Slug;
+use ledger::model::authoring::SectionKey;
 use ledger::model::state::State;
 use ledger::replay::ratings::Ratings;
 use service_types::error::ApiError;
+use service_types::presence::OpenSection;
 use service_types::records::{Hits, IncidentListing, IncidentSummary, Incidents};
+use std::collections::BTreeSet;
 use views::paging::PageRequest;
 
 #[async_trait]
@@ -45,6 +48,16 @@ pub trait IncidentService: Send + Sync {
         slug: &Slug,
         at: Option<Micros>,
     ) -> Result<IncidentSnapshot, ApiError>;
+
+    /// Notes for a few seconds that the caller's browser tab has these sections of the post-mortem
+    /// open, and returns those of other people.
+    async fn share_open_sections(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        tab: i64,
+        sections: &[SectionKey],
+    ) -> Result<BTreeSet<OpenSection>, ApiError>;
 
     /// Loads the state after the event numbered `seq`.
     async fn load_state_after(

@@ -2,6 +2,7 @@
 
 use crate::chip::Chips;
 use crate::context::{ReferencedIds, ViewContext};
+use crate::hypothesis_board::earlier_texts;
 use crate::parts::{Attribution, RetractionWarning};
 use evidence::time::Micros;
 use ledger::id::{ActorId, AnyId, FollowUpId};
@@ -43,6 +44,8 @@ pub struct FollowUpRow {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowUpPage {
     pub row: FollowUpRow,
+    /// The texts before each edit, the newest first.
+    pub earlier: Vec<Prose>,
     pub chips: Chips,
 }
 
@@ -56,7 +59,9 @@ pub fn follow_up_page(
     let row = follow_up_row(&context, state.follow_ups.get(&id)?);
     let mut referenced = ReferencedIds::default();
     collect_ids(&row, &mut referenced);
-    Some(FollowUpPage { chips: context.chips(&referenced), row })
+    let earlier = earlier_texts(state, id.into());
+    earlier.iter().for_each(|text| referenced.text(text));
+    Some(FollowUpPage { chips: context.chips(&referenced), row, earlier })
 }
 
 impl FollowUpRow {

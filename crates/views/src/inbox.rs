@@ -100,6 +100,8 @@ pub enum Kind {
     StreamRequest,
     /// Somebody else edited the viewer's note.
     NoteEdited,
+    /// Somebody approved the post-mortem, or commented on it.
+    ReportReviewed,
 }
 
 impl Kind {
@@ -139,6 +141,7 @@ pub fn list_messages(state: &State, names: &Names, me: &ActorId) -> Vec<Message>
     let mut messages = tasks::list(&inbox);
     let mut news = decisions::list(&inbox);
     news.extend(replies::list(&inbox));
+    news.extend(report::list_reviews(&inbox));
     let resolved = find_resolution_seq(state).unwrap_or(0);
     for message in &mut news {
         let outlasts_resolution = match message.kind {

@@ -5,7 +5,7 @@ use super::export::join_names;
 use crate::api::document::{CloseFollowUp, SetAlias};
 use crate::api::post_mortem::{AcceptForCustomers, PublishVersion, SaveFollowUp};
 use crate::api::read::changed_since;
-use crate::api::report_editor::EditReport;
+use crate::api::report_editor::{CommentOnReport, EditReport};
 use crate::markup::report_screen::SheetForm;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
@@ -29,6 +29,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "restore-section" => restore_section(request),
         "customer-text" => Some(review_customer_text(request)),
         "ask-for-review" => Some(ask_for_review(request)),
+        "comment-on-report" => Some(comment_on_report()),
         "follow-up" if request.param("item").is_none() => Some(add_follow_up()),
         "follow-up" => edit_follow_up(request),
         "close-follow-up" => request.parse("item").map(close_follow_up),
@@ -104,12 +105,21 @@ fn ask_for_review(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new(TITLE, form)
 }
 
+fn comment_on_report() -> Dialog {
+    let hint = "This ends your review without an approval. A comment is never printed.";
+    let form = view! {
+        <DialogForm action={Submission::to::<CommentOnReport>()} name="comment-on-report" submit="Send">
+            <TextAreaField name="text" label="Comment" hint rows=5 required=true/>
+        </DialogForm>
+    };
+    Dialog::new("Comment on the report", form)
+}
+
 fn add_follow_up() -> Dialog {
-    let assignment = assignment_fields(None);
+    let fields = follow_up_fields(None);
     let form = view! {
         <DialogForm action={Submission::to::<SaveFollowUp>()} name="follow-up" submit="Add">
-            <TextAreaField name="form[text]" label="Task" rows=2 required=true/>
-            {assignment}
+            {fields}
             <ItemPicker name="form[answers]" label="Addresses" kinds="FH" single=true/>
         </DialogForm>
     };
@@ -119,17 +129,18 @@ fn add_follow_up() -> Dialog {
 fn edit_follow_up(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: FollowUpId = request.parse("item")?;
     let task: &FollowUp = request.state.follow_ups.get(&id)?;
-    let (text, assignment) = (one_line(&task.text, 200), assignment_fields(Some(task)));
+    let fields = follow_up_fields(Some(task));
     let (action, name) = (Submission::to::<SaveFollowUp>(), format!("assign-{id}"));
     let form = view! {
         <DialogForm action name submit="Save">
-            {hidden("form[id]", id)} <p class="prose">{text}</p> {assignment}
+            {hidden("form[id]", id)} {fields}
         </DialogForm>
     };
     Some(Dialog::new("Edit follow-up", form))
 }
 
-fn assignment_fields(task: Option<&FollowUp>) -> AnyView {
+fn follow_up_fields(task: Option<&FollowUp>) -> AnyView {
+    let text = task.map(|task| task.text.clone()).unwrap_or_default();
     let (owner, ticket) =
         task.map(|task| (task.owner.clone(), task.ticket.clone())).unwrap_or_default();
     let due = task
@@ -141,6 +152,7 @@ fn assignment_fields(task: Option<&FollowUp>) -> AnyView {
         priorities.push((priority.clone(), priority.clone()));
     }
     view! {
+        <TextAreaField name="form[text]" label="Task" value=text rows=2 required=true/>
         <TextField name="form[owner]" label="Owner" value=owner placeholder="Team or role"/>
         <div class="columns">
             <SelectField name="form[priority]" label="Priority" options=priorities value=priority/>

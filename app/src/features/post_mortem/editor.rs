@@ -6,6 +6,7 @@
 
 pub(super) mod drafts;
 mod forms;
+mod presence;
 pub(super) mod rail;
 pub(super) mod sheet;
 
@@ -23,6 +24,8 @@ use crate::ui::toast::Toasts;
 use leptos::ev::{MouseEvent, SubmitEvent};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use service_types::presence::OpenSection;
+use std::collections::BTreeSet;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Editor {
@@ -33,6 +36,7 @@ pub(crate) struct Editor {
     /// The last event that the screen reflects.
     seq: Memo<u64>,
     open_forms: RwSignal<Vec<SheetForm>>,
+    open_elsewhere: RwSignal<BTreeSet<OpenSection>>,
     /// Loads the screen up to this event, even if the live connection is lost.
     catch_up: Callback<u64>,
 }
@@ -49,8 +53,10 @@ impl Editor {
             is_on: Memo::new(move |_| report.read().editor.is_some()),
             seq: Memo::new(move |_| report.read().preview.page.document.seq),
             open_forms: RwSignal::new(requested.cloned().collect()),
+            open_elsewhere: RwSignal::default(),
             catch_up,
         };
+        presence::share_presence(editor);
         effect(move |_| {
             if editor.is_on.get() {
                 for draft in drafts::list_drafts(context) {

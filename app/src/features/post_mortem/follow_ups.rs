@@ -2,6 +2,7 @@
 
 use crate::api::document::CloseFollowUp;
 use crate::api::post_mortem::read_ticket_template;
+use crate::features::hypotheses::details::render_earlier_texts;
 use crate::ui::chip::{id_chip, named_item};
 use crate::ui::dialog::dialog_button;
 use crate::ui::external_link::external_link;
@@ -141,6 +142,7 @@ fn describe_status(row: &FollowUpRow) -> String {
 /// The body of a follow-up's page and drawer.
 pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) -> AnyView {
     let status = describe_status(&page.row);
+    let earlier = render_earlier_texts(&page.earlier, chips);
     let create = offer_ticket(&page.row, load_ticket_template(), "button");
     let FollowUpRow { id, text, answers, ticket, recorded, closed, marked, .. } = page.row;
     let buttons = (writes && closed.is_none()).then(|| {
@@ -164,6 +166,7 @@ pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) ->
             {answers.map(|id| view! { <dt>"Addresses"</dt> <dd>{named_item(id, chips)}</dd> })}
             {ticket}
             <dt>"Added"</dt> <dd>{format!("{} by {}", recorded.at.day(), recorded.by.name)}</dd>
+            {earlier}
         </dl>
         {buttons}
     }

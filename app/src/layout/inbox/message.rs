@@ -91,7 +91,7 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
         (Kind::OthersJoined, _) => {
             Some(render_link("Switch to a team", dialog_url("end-solo", &[])))
         }
-        (Kind::ReportReview | Kind::ReportSuggestions, _) => {
+        (Kind::ReportReview | Kind::ReportReviewed | Kind::ReportSuggestions, _) => {
             Some(render_link("Open the post-mortem", page.path("post-mortem")))
         }
         (Kind::Handover, _) => Some(render_link("Read the brief", page.path("brief"))),

@@ -9,6 +9,7 @@ use crate::ui::reactive::For;
 use ledger::id::AnyId;
 use leptos::html;
 use leptos::prelude::*;
+use std::cmp::Reverse;
 use views::inbox::{Kind, Message};
 
 #[derive(Clone, Default, PartialEq)]
@@ -67,20 +68,22 @@ fn identify(message: &Message) -> String {
     format!("{key}{heading}{text}{}{}{}", details.concat(), stream.is_some(), vacancy.is_some())
 }
 
-/// The most urgent task stays until it is done. Later news takes its place until it is read, because
-/// it may change the task. No news hides a decision, for which others wait.
+/// The most urgent task stays until it is done. The newest later message takes its place until it is
+/// read, because it may change the task. No news hides a decision, for which others wait.
 fn choose_message(inbox: Inbox, tab: &Tab) -> Strip {
     let mut waiting = inbox.waiting.get();
     waiting.retain(|message| !inbox.page.is_alone() && !is_on_page(message, tab));
     let urgent = waiting.first().filter(|first| first.kind.is_urgent());
     let has_decision = waiting.iter().any(|message| message.kind == Kind::Decision);
-    let unread = waiting.iter().find(|message| {
+    let unread = waiting.iter().filter(|message| {
         !has_decision
             && !message.kind.is_urgent()
             && inbox.is_unread(message)
             && urgent.is_none_or(|task| task.seq < message.seq)
     });
-    let Some(shown) = unread.or(urgent) else { return Strip::default() };
+    let Some(shown) = unread.min_by_key(|message| Reverse(message.seq)).or(urgent) else {
+        return Strip::default();
+    };
     Strip { shown: Some(shown.clone()), more: waiting.len() - 1 }
 }
 

@@ -1,4 +1,4 @@
-//! What waits for an author's decision: retractions, changes of the record, suggestions and reviews.
+//! What waits for an author's decision: retractions, changes of the record and suggestions.
 
 use super::changed_words::mark_changes;
 use super::controls::draw_button;
@@ -15,10 +15,13 @@ use ledger::model::event::{IncidentState, Part};
 use ledger::model::publication::section_text;
 use ledger::model::state::State;
 use ledger::rules::{explanations, root_causes};
-use report::draft::{DraftSection, DraftSuggestion, FlaggedSentence, ReportDraft};
+use report::draft::{DraftSection, DraftSuggestion, FlaggedSentence};
 
 pub(super) fn draw_notes(sheet: Sheet<'_>, section: &DraftSection) -> Html {
     html! {
+        @if let Some(stamp) = sheet.state.find_last_writing(&section.key) {
+            p class="meta" { "Last written by " (sheet.name(&stamp.by)) " on " (stamp.at.day_time()) " UTC" }
+        }
         (ask_for_decision(sheet.state, section).unwrap_or_default())
         @for flag in &section.flags { (draw_flag(sheet, section, flag)) }
         @if let Some(record) = &section.changed_record { (draw_changed_record(section, record)) }
@@ -214,21 +217,7 @@ pub(super) fn offer_all_suggestions(sheet: Sheet<'_>) -> Html {
     draw_notice(Tone::Info, content)
 }
 
-pub(super) fn draw_reviews(draft: &ReportDraft) -> Html {
-    let others = draft.reviewers.iter().filter(|reviewer| !reviewer.is_me);
-    let others: Vec<_> = others.map(|reviewer| reviewer.name.as_str()).collect();
-    let request = html! {
-        p { "You were asked to review this report. Each section’s menu has “Suggest a change”." }
-        (draw_button("Finish review", "button", &[ReportEdit::FinishReview]))
-    };
-    let awaited = html! { p { "The report is waiting for a review by " (others.join(", ")) "." } };
-    html! {
-        @if others.len() < draft.reviewers.len() { (draw_notice(Tone::Info, request)) }
-        @if !others.is_empty() { (draw_notice(Tone::Neutral, awaited)) }
-    }
-}
-
-fn draw_notice(tone: Tone, content: Html) -> Html {
-    let symbol = if tone == Tone::Warning { Icon::Warn } else { Icon::Flag };
+pub(super) fn draw_notice(tone: Tone, content: Html) -> Html {
+    let symbol = tone.icon();
     html! { div class={ "notice " (tone.class()) } { span class=(symbol.class()) {} (content) } }
 }

@@ -18,6 +18,8 @@ pub(super) fn draw_outline(sheet: Sheet<'_>) -> Html {
                     span class="status info" { span class=(Icon::Edit.class()) {} "Suggestion" }
                 } @else if !section.has_content {
                     span class="meta" { @if section.offered.is_some() { "Draft" } @else { "Empty" } }
+                } @else if let Some(stamp) = sheet.state.find_last_writing(&section.key) {
+                    span class="meta" { "By " (sheet.name(&stamp.by)) }
                 } @else if !section.is_written && is_in_outline(section) {
                     span class="meta" { "Follows the record" }
                 }

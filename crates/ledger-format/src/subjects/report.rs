@@ -38,6 +38,7 @@ stored_forms! {
         AliasSet => "alias.set",
         Published => "post_mortem.published",
         Signed => "post_mortem.signed",
+        Reviewed => "post_mortem.reviewed",
     }
     attributes {
         ReportEvent::FollowUpPrioritized { follow_up, priority } => {

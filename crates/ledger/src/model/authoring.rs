@@ -7,6 +7,7 @@
 mod edit;
 mod key;
 mod outline;
+mod review;
 mod section;
 mod suggestion;
 
@@ -17,6 +18,7 @@ pub use key::Layout;
 pub use edit::{FigureSlot, ReportEdit, SuggestedChange};
 pub use key::SectionKey;
 pub use outline::Outline;
+pub use review::{LaterChange, Review};
 pub(crate) use section::{FigureChoice, RowChoice};
 pub use section::{PastBelief, SectionEdits};
 pub use suggestion::Suggestion;

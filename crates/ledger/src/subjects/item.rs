@@ -5,7 +5,7 @@ use crate::model::event::Cite;
 use crate::model::state::{Stamp, State};
 use crate::model::synopsis::Synopsis;
 use crate::model::wording::{Row, Wording, field_row, item_row};
-use crate::replay::apply::links::{link_all, unlink_all};
+use crate::replay::apply::links::{link, link_all, unlink_all};
 use crate::replay::apply::{Touched, get_mut, not_found, sign_text};
 use crate::rules::retraction_impact;
 use crate::text::{one_line, summarize_log_line};
@@ -27,7 +27,7 @@ pub enum ItemEvent {
         on: AnyId,
         text: String,
     },
-    /// A hypothesis or action was reworded. The previous text is kept.
+    /// A hypothesis, action or follow-up was reworded. The previous text is kept.
     TextEdited {
         item: AnyId,
         text: String,
@@ -130,6 +130,7 @@ fn edit_text(
     text: &str,
     cites: &[Cite],
 ) -> Result<(), String> {
+    let mut addressed = None;
     let (current_text, current_cites) = match item {
         AnyId::HypothesisId(id) => {
             let hypothesis = get_mut(&mut state.hypotheses, &id)?;
@@ -138,6 +139,11 @@ fn edit_text(
         AnyId::ActionId(id) => {
             let action = get_mut(&mut state.actions, &id)?;
             (&mut action.text, &mut action.cites)
+        }
+        AnyId::FollowUpId(id) => {
+            let follow_up = get_mut(&mut state.follow_ups, &id)?;
+            addressed = follow_up.answers;
+            (&mut follow_up.text, &mut follow_up.cites)
         }
         _ => return Err(format!("{item} is not a hypothesis or an action")),
     };
@@ -148,5 +154,8 @@ fn edit_text(
     // An action also depends on its measurements, which the old text may have cited.
     let remaining = retraction_impact::cites(state, item).into_owned();
     link_all(state, item, &remaining);
+    if let Some(claim) = addressed {
+        link(state, claim, item);
+    }
     Ok(())
 }

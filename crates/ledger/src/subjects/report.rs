@@ -7,7 +7,7 @@ pub mod fields;
 pub use fields::ReportField;
 
 use crate::id::{ActorId, AnyId, FollowUpId};
-use crate::model::authoring::{Outline, SectionEdits, SectionKey, Stamped, Suggestion};
+use crate::model::authoring::{Outline, Review, SectionEdits, SectionKey, Stamped, Suggestion};
 use crate::model::event::{Cite, Part, Profile, heading};
 use crate::model::publication::{Appendix, CurrentVersion, StoredVersion};
 use crate::model::state::{AuthoredText, Stamp, State, is_default};
@@ -17,6 +17,7 @@ use crate::replay::apply::links::{link, link_all};
 use crate::replay::apply::{Touched, ensure_new, get_mut, sign_text};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -120,8 +121,16 @@ pub enum ReportEvent {
         reviewer: ActorId,
         asked_by: ActorId,
     },
+    /// Releases up to 0.8.0 ended a review in this way, without an answer.
     ReviewFinished {
         reviewer: ActorId,
+    },
+    /// Ends a review, and replaces the reviewer's earlier answer.
+    Reviewed {
+        reviewer: ActorId,
+        is_approved: bool,
+        /// Plain text. It is empty for an approval.
+        comment: String,
     },
 }
 
@@ -185,12 +194,17 @@ pub struct ReportFacts {
     /// The section that was edited last comes last.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) sections: Vec<Arc<Stamped<SectionEdits>>>,
+    /// The event that last changed each typed text. A section's own stamp also moves with its rows.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) writings: BTreeMap<SectionKey, Stamp>,
     /// Those that nobody has settled, the oldest first.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) suggestions: Vec<Arc<Stamped<Suggestion>>>,
     /// Those who have not finished, in the order in which they were asked.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) reviewers: Vec<Stamped<ActorId>>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) reviews: Vec<Review>,
     /// Those of the version that is published next, in document order.
     #[serde(skip_serializing_if = "is_default")]
     pub appendices: Option<Vec<Appendix>>,
@@ -257,7 +271,9 @@ impl ReportEvent {
             Self::Suggested { suggestion } => summarize_suggestion(&suggestion.key, true),
             Self::SuggestionSettled { key } => summarize_suggestion(key, false),
             Self::ReviewRequested { reviewer, .. } => summarize_review(reviewer, true),
-            Self::ReviewFinished { reviewer } => summarize_review(reviewer, false),
+            Self::ReviewFinished { reviewer } | Self::Reviewed { reviewer, .. } => {
+                summarize_review(reviewer, false)
+            }
         }
     }
 
@@ -301,6 +317,8 @@ impl ReportEvent {
                 "",
             ),
             Self::ReviewFinished { .. } => row(None, "finished reviewing the post-mortem", ""),
+            Self::Reviewed { is_approved: true, .. } => row(None, "approved the post-mortem", ""),
+            Self::Reviewed { comment, .. } => row(None, "commented on the post-mortem", comment),
             // A replaced text and the end of a suggestion need no row, since their section changes too.
             Self::Suggested { .. }
             | Self::SuggestionSettled { .. }
@@ -439,12 +457,21 @@ pub(crate) fn apply(
             change(state, |report| report.outline = Some(Arc::new(outline.clone())))
         }
         ReportEvent::SectionEdited { edits } => change(state, |report| {
+            let mut sections = report.sections.iter().map(|old| &old.value);
+            if edits.text.is_none() {
+                report.writings.remove(&edits.key);
+            } else if !sections
+                .any(|old| old.key == edits.key && old.written_at == edits.written_at)
+            {
+                report.writings.insert(edits.key.clone(), stamp.clone());
+            }
             report.sections.retain(|old| old.value.key != edits.key);
             report.sections.push(Arc::new(Stamped::new(stamp, edits)));
         }),
-        ReportEvent::SectionRestored { section } => {
-            change(state, |report| report.sections.retain(|old| old.value.key != *section))
-        }
+        ReportEvent::SectionRestored { section } => change(state, |report| {
+            report.writings.remove(section);
+            report.sections.retain(|old| old.value.key != *section);
+        }),
         ReportEvent::Suggested { suggestion } => change(state, |report| {
             report.suggestions.retain(|old| old.value.key != suggestion.key);
             report.suggestions.push(Arc::new(Stamped::new(stamp, suggestion)));
@@ -459,6 +486,12 @@ pub(crate) fn apply(
         ReportEvent::ReviewFinished { reviewer } => {
             change(state, |report| report.reviewers.retain(|old| old.value != *reviewer))
         }
+        ReportEvent::Reviewed { reviewer, is_approved, comment } => change(state, |report| {
+            let (stamp, is_approved, comment) = (stamp.clone(), *is_approved, comment.clone());
+            report.reviewers.retain(|old| old.value != *reviewer);
+            report.reviews.retain(|old| old.stamp.by != stamp.by);
+            report.reviews.push(Review { stamp, is_approved, comment, changed: None });
+        }),
     }
 }
 

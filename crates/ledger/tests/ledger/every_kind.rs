@@ -462,6 +462,11 @@ pub fn events(shift: u32) -> Vec<Event> {
             why: "First version.".into(),
         }),
         Event::Report(ReportEvent::Signed { version: 1 + shift }),
+        Event::Report(ReportEvent::Reviewed {
+            reviewer: "max".into(),
+            is_approved: false,
+            comment: "Say which lock.".into(),
+        }),
         Event::Incident(IncidentEvent::TextRedacted {
             rewritten: vec![RewrittenEvent { seq: 2, digest: "00".repeat(32) }],
             bodies: vec!["0193".into()],

@@ -652,7 +652,7 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
             PEOPLE,
         ),
         (Command::Alert(set_aside), PEOPLE),
-        (ReportEdit::FinishReview.to_command(), PEOPLE),
+        (ReportEdit::Approve { base: None }.to_command(), PEOPLE),
         (ReportField::Title.to_command(text()), PEOPLE),
         (ReportField::RootCause.to_command(text()), PEOPLE),
         (ReportField::CustomerTitle.to_command(text()), PEOPLE),

@@ -43,7 +43,7 @@ struct UpdateItem {
     id: AnyId,
     /// For any item.
     title: Option<String>,
-    /// The whole new text of a finding, hypothesis or timeline entry. People only: of an action.
+    /// Whole text of a finding, hypothesis, follow-up, timeline entry or (people only) action.
     text: Option<String>,
     /// For a finding, with `hypothesis` and `at`: as in record_finding. `none` unlinks it.
     meaning: Option<String>,
@@ -198,7 +198,7 @@ fn build_correction(
             text,
             why: Amendment::SharperReading,
         }),
-        (AnyId::HypothesisId(_) | AnyId::ActionId(_), Some(text), None) => {
+        (AnyId::HypothesisId(_) | AnyId::ActionId(_) | AnyId::FollowUpId(_), Some(text), None) => {
             Command::Item(ItemCommand::EditText { item: id, text })
         }
         _ => {

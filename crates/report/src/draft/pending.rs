@@ -17,7 +17,6 @@ use ledger::model::event::Profile;
 use ledger::model::state::State;
 use ledger::rules::titles::find_report_title;
 use ledger::text::figure::find_figures;
-use views::context::ViewContext;
 use views::proof::{ProofContent, Proofs};
 
 /// A draft whose proofs are yet to be loaded.
@@ -93,8 +92,6 @@ impl<'a> PendingDraft<'a> {
             }
         }
         let unused = list_unused(state, &sections, report, proofs);
-        let context = ViewContext::new(state, names, &viewer);
-        let reviewers = state.list_reviewers();
         let incident_title = state.incident.as_ref().map(|incident| incident.title.as_str());
         let mut questions = template.list_questions();
         questions.retain(|asked| sections.iter().all(|section| section.name != asked.heading));
@@ -106,7 +103,6 @@ impl<'a> PendingDraft<'a> {
             questions,
             other_rows: list_other_rows(state),
             unused,
-            reviewers: reviewers.iter().map(|asked| context.person(&asked.value)).collect(),
             sections,
         }
     }

@@ -1,11 +1,23 @@
-//! The tasks that the post-mortem brings. They outlast the closing of the incident, because the report
-//! is often written afterwards.
+//! The messages that the post-mortem brings. They outlast the closing of the incident, because the
+//! report is often written afterwards.
 
-use super::{Inbox, Kind, Message};
+use super::{Inbox, Kind, MAX_EXCERPT_CHARS, Message};
+use evidence::display::shorten;
+use ledger::model::authoring::Review;
 use ledger::model::event::Role;
 
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     find_review(inbox).into_iter().chain(find_suggestions(inbox)).collect()
+}
+
+pub(super) fn list_reviews(inbox: &Inbox<'_>) -> Vec<Message> {
+    let announce = |review: &Review| {
+        let verb = if review.is_approved { "approved" } else { "commented on" };
+        let heading = format!("{} {verb} the post-mortem", inbox.name(&review.stamp.by));
+        let message = inbox.announce(Kind::ReportReviewed, None, &review.stamp, heading)?;
+        Some(Message { text: shorten(&review.comment, MAX_EXCERPT_CHARS), ..message })
+    };
+    inbox.state.list_report_reviews().iter().filter_map(announce).collect()
 }
 
 fn find_review(inbox: &Inbox<'_>) -> Option<Message> {

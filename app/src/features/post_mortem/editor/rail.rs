@@ -1,6 +1,7 @@
 //! The editor's cards beside the sheet.
 
 use super::Editor;
+use super::presence::render_presence;
 use leptos::prelude::*;
 
 pub(crate) fn render_rail(editor: Editor) -> AnyView {
@@ -16,6 +17,7 @@ pub(crate) fn render_rail(editor: Editor) -> AnyView {
                     <div class="menu" inner_html=add_menu></div>
                 </details>
             </header>
+            <div class="draft-colleagues" aria-live="polite">{render_presence(editor, None)}</div>
             <ol class="draft-outline" inner_html=outline></ol>
         </section>
         <section class="card draft-unused" aria-label="On record, but not used">

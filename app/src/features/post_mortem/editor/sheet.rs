@@ -2,6 +2,7 @@
 
 use super::Editor;
 use super::forms::render_form;
+use super::presence::render_presence;
 use crate::features::post_mortem::export::PREVIEW_ID;
 use crate::features::post_mortem::follow_ups::render_follow_up_tools;
 use crate::glue;
@@ -76,6 +77,7 @@ fn render_section(editor: Editor, page: Memo<PostMortemPage>, key: SectionKey) -
         SectionKey::FOLLOW_UPS => Some(render_follow_up_tools(page)),
         _ => None,
     };
+    let presence = render_presence(editor, Some(key.clone()));
     let key = StoredValue::new(key);
     let section = Memo::new(move |_| {
         editor.screen.read().find_section(&key.read_value()).cloned().unwrap_or_default()
@@ -91,6 +93,7 @@ fn render_section(editor: Editor, page: Memo<PostMortemPage>, key: SectionKey) -
         <div class="draft-text" inner_html=follow(|section| &section.preceding)></div>
         <div class="draft-section" id=id role="group" aria-label=name hidden=is_hidden>
             <div class="draft-tools screen-only" inner_html=follow(|section| &section.tools)></div>
+            {presence}
             {render_forms(editor, Box::new(is_own))}
             <div class="draft-text" inner_html=follow(|section| &section.text)></div>
             {table_tools}

@@ -102,8 +102,14 @@ pub enum ReportEdit {
     AskForReview {
         reviewer: ActorId,
     },
-    /// Ends the review that the person was asked for.
-    FinishReview,
+    /// Ends the person's review with an approval.
+    Approve {
+        base: Option<u64>,
+    },
+    /// Ends the person's review without an approval.
+    Comment {
+        text: String,
+    },
 }
 
 /// Identifies a figure within its section.

@@ -2,7 +2,7 @@
 
 use super::{SectionKey, Stamped};
 use crate::id::AnyId;
-use crate::model::state::State;
+use crate::model::state::{Stamp, State};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -82,6 +82,11 @@ impl State {
     pub fn read_section_edits(&self, key: &SectionKey) -> SectionEdits {
         let stored = self.list_section_edits().find(|stored| stored.value.key == *key);
         stored.map_or_else(|| SectionEdits::new(key.clone()), |stored| stored.value.clone())
+    }
+
+    /// The event that last changed the typed text of a section. `None` while it follows the record.
+    pub fn find_last_writing(&self, key: &SectionKey) -> Option<&Stamp> {
+        self.report.writings.get(key)
     }
 
     /// The sections that have typed text and are not removed, in the order of the report.

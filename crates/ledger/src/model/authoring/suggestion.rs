@@ -1,7 +1,6 @@
-//! What agents and reviewers offer for the post-mortem, and who has been asked to review it.
+//! What agents and reviewers offer for the post-mortem.
 
 use super::{SectionKey, Stamped};
-use crate::id::ActorId;
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 
@@ -40,14 +39,5 @@ impl State {
     /// The suggestions that nobody has accepted or dismissed, the oldest first.
     pub fn list_suggestions(&self) -> Vec<&Stamped<Suggestion>> {
         self.report.suggestions.iter().map(AsRef::as_ref).collect()
-    }
-
-    /// The people who were asked to review the report, and have neither finished nor signed it since.
-    pub fn list_reviewers(&self) -> Vec<&Stamped<ActorId>> {
-        let has_signed = |asked: &Stamped<ActorId>| {
-            let mut signatures = self.published.iter().flat_map(|version| &version.signed);
-            signatures.any(|signed| signed.by == asked.value && signed.seq > asked.stamp.seq)
-        };
-        self.report.reviewers.iter().filter(|asked| !has_signed(asked)).collect()
     }
 }

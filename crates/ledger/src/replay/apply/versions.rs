@@ -1,4 +1,4 @@
-//! Keeps track of what each event means for the published versions of the post-mortem.
+//! Keeps track of what each event means for the published versions of the post-mortem and its reviews.
 //!
 //! For example, a version is published and signed, and Inquest then measures the fix once more. The
 //! version is still current, but updated. It ends when somebody rewords a finding.
@@ -6,8 +6,9 @@
 use super::{Content, Entry};
 use crate::id::AnyId;
 use crate::model::actor::SYSTEM_ACTOR;
+use crate::model::authoring::LaterChange;
 use crate::model::event::{
-    Event, EvidenceEvent, IncidentEvent, Profile, TimelineEntryKind, TimelineEvent,
+    Event, EvidenceEvent, IncidentEvent, Profile, ReportEvent, TimelineEntryKind, TimelineEvent,
 };
 use crate::model::state::State;
 use crate::model::synopsis::Origin;
@@ -27,6 +28,7 @@ enum Consequence {
 
 /// Call it before `entry` is applied, because a correction is compared with what it replaces.
 pub(super) fn track(state: &mut State, entry: &Entry) {
+    track_reviews(state, entry);
     let count = state.report.current_versions.len();
     for position in (0..count).rev() {
         let Some(current) = state.report.current_versions.get(position) else { continue };
@@ -39,6 +41,21 @@ pub(super) fn track(state: &mut State, entry: &Entry) {
             versions.remove(position);
         } else if let Some(current) = versions.get_mut(position) {
             current.is_updated = true;
+        }
+    }
+}
+
+fn track_reviews(state: &mut State, entry: &Entry) {
+    let change = Some(match &entry.event {
+        // Publishing stores the report as it was reviewed.
+        Content::Event(Event::Report(ReportEvent::Published { .. })) => return,
+        Content::Event(Event::Report(_)) => LaterChange::Report,
+        _ => LaterChange::Record,
+    });
+    let is_news = state.report.reviews.iter().any(|review| review.changed < change);
+    if is_news && judge(state, entry, Profile::Internal) == Consequence::Change {
+        for review in &mut Arc::make_mut(&mut state.report).reviews {
+            review.changed = review.changed.max(change);
         }
     }
 }

@@ -13,7 +13,7 @@ pub enum ItemCommand {
         item: AnyId,
         title: String,
     },
-    /// Rewords a hypothesis, hunch or action.
+    /// Rewords a hypothesis, hunch, action or open follow-up.
     EditText {
         item: AnyId,
         text: String,

@@ -9,6 +9,7 @@ use crate::model::command::{ActionCommand, Command};
 use crate::model::event::{Cite, ItemEvent};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::subjects::hypothesis::revision;
+use crate::subjects::report::commands::require_open;
 use crate::text::citations;
 
 pub(crate) fn edit_text(
@@ -22,8 +23,12 @@ pub(crate) fn edit_text(
             state.hypotheses.get(&id).map(|found| (&found.text, &found.cites))
         }
         AnyId::ActionId(id) => state.actions.get(&id).map(|found| (&found.text, &found.cites)),
+        AnyId::FollowUpId(id) => {
+            let found = require_open(context, id)?;
+            Some((&found.text, &found.cites))
+        }
         _ => {
-            let why = format!("{item} is not a hypothesis or an action");
+            let why = format!("{item} is not a hypothesis, an action or a follow-up");
             return Err(context.invalid(why, "Correct it on its own page."));
         }
     };

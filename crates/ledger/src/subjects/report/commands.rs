@@ -325,7 +325,10 @@ fn assignment_event(
     Ok(Event::Report(ReportEvent::FollowUpAssigned { follow_up, owner, due, ticket }))
 }
 
-fn require_open<'a>(context: &Context<'a>, id: FollowUpId) -> Result<&'a FollowUp, Refusal> {
+pub(crate) fn require_open<'a>(
+    context: &Context<'a>,
+    id: FollowUpId,
+) -> Result<&'a FollowUp, Refusal> {
     let found = context.state.follow_ups.get(&id).ok_or_else(|| context.not_found(id.into()))?;
     match &found.closed {
         None => Ok(found),

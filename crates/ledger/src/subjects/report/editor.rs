@@ -10,6 +10,7 @@ use replacing::Rewording;
 mod limits;
 mod outline;
 mod replacing;
+mod reviews;
 mod sections;
 mod suggestions;
 
@@ -70,8 +71,9 @@ fn decide_edit(context: &Context<'_>, edit: ReportEdit) -> Result<Decision, Refu
             replacing::accept(context, &suggestion, text.as_deref(), base, &basis)?
         }
         ReportEdit::Dismiss { suggestion } => suggestions::dismiss(context, &suggestion),
-        ReportEdit::AskForReview { reviewer } => suggestions::ask_for_review(context, reviewer)?,
-        ReportEdit::FinishReview => suggestions::finish_review(context),
+        ReportEdit::AskForReview { reviewer } => vec![reviews::ask(context, reviewer)?],
+        ReportEdit::Approve { base } => vec![reviews::approve(context, base)?],
+        ReportEdit::Comment { text } => vec![reviews::comment(context, &text)?],
     };
     Ok(Decision { events, hint: None })
 }

@@ -1,13 +1,12 @@
-//! Decides suggestions for the post-mortem, and requests to review it.
+//! Decides suggestions for the post-mortem.
 
 use super::limits::check_report_size;
 use super::{outline, sections};
 use crate::decide::check::MAX_SENTENCE_CHARS;
 use crate::decide::{Context, Decision};
-use crate::id::ActorId;
 use crate::model::actor::ActorKind;
 use crate::model::authoring::{SectionKey, SuggestedChange, Suggestion};
-use crate::model::event::{Event, ReportEvent, Role};
+use crate::model::event::{Event, ReportEvent};
 use crate::model::refusal::Refusal;
 
 pub(super) fn suggest(
@@ -120,23 +119,4 @@ pub(super) fn keep_conflicting_text(
 pub(super) fn dismiss(context: &Context<'_>, key: &str) -> Vec<Event> {
     let is_open = list_open(context).any(|open| open.key == key);
     is_open.then(|| settle(key)).into_iter().collect()
-}
-
-pub(super) fn ask_for_review(
-    context: &Context<'_>,
-    reviewer: ActorId,
-) -> Result<Vec<Event>, Refusal> {
-    let asked_by = context.permit.actor().id.clone();
-    let member = context.state.members.get(&reviewer);
-    if reviewer == asked_by || member.is_none_or(|member| member.role == Role::Reader) {
-        let why = "a reviewer must be another member who may write to the incident";
-        return Err(context.invalid(why, "Choose such a member, or invite one on People."));
-    }
-    Ok(vec![ReportEvent::ReviewRequested { reviewer, asked_by }.into()])
-}
-
-pub(super) fn finish_review(context: &Context<'_>) -> Vec<Event> {
-    let reviewer = context.permit.actor().id.clone();
-    let is_asked = context.state.list_reviewers().iter().any(|asked| asked.value == reviewer);
-    is_asked.then(|| ReportEvent::ReviewFinished { reviewer }.into()).into_iter().collect()
 }
