@@ -325,8 +325,6 @@ const writes = [
   ["relate-hypothesis", { hypothesis: addHypothesis, relation: "rival_of", other: addHypothesis }, CONTRIBUTORS],
   ["demote-hypothesis", { hypothesis: addHypothesis, why }, CONTRIBUTORS],
   ["mark-root-cause", prepareCause, CONTRIBUTORS],
-  ["state-cause", { conclusion: text, "findings[0]": addFinding }, CONTRIBUTORS],
-  ["rate-evidence", { hypothesis: addHypothesis, evidence: "E-2", rating: "consistent" }, CONTRIBUTORS],
   ["expect-answer", { question: addQuestion, hypothesis: addHypothesis, answer: "Yes" }, CONTRIBUTORS],
   ["excuse-absence", { evidence: () => runQuery({ text: "absent_metric" }), why }, CONTRIBUTORS],
   ["score-prediction", { prediction: () => create("seal-prediction", { stream: "people", text, about: "a dump" }), score: "not_decidable", why }, CONTRIBUTORS],
@@ -366,7 +364,7 @@ const writes = [
 ];
 // Server functions called with GET: endpoint, query string and statuses.
 const queries = [
-  ...["ratings", "brief", "leadership"].map((name) => [name, "", MEMBERS]),
+  ...["brief", "leadership"].map((name) => [name, "", MEMBERS]),
   ["kafka-reading", "analysis=leadership", MEMBERS],
   ...["chart-cards", "room", "kafka-stream", "partition-choices"].map((name) => [name, "", MEMBERS]),
   ["source-restriction", "stream=prometheus", MEMBERS],

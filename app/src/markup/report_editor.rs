@@ -17,7 +17,6 @@ use ledger::model::actor::Names;
 use ledger::model::authoring::SectionKey;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
-use ledger::text::one_line;
 use report::draft::{DraftSection, ReportDraft, SectionKind};
 use services::backend::IncidentSnapshot;
 use views::context::find_name;
@@ -106,7 +105,6 @@ fn draw_section(sheet: Sheet<'_>, section: &DraftSection) -> SectionScreen {
         start: FormStart {
             heading: if has_heading { section.name.clone() } else { String::new() },
             text: section.source.clone(),
-            offered: section.offered.clone(),
             basis: section.basis.clone(),
             placeholder: section.question.clone().unwrap_or_default(),
         },
@@ -118,16 +116,6 @@ fn draw_section(sheet: Sheet<'_>, section: &DraftSection) -> SectionScreen {
 fn draw_text(section: &DraftSection) -> Html {
     if !section.html.is_empty() {
         return adopt(&section.html);
-    }
-    if let Some(offered) = section.offered.as_ref().filter(|_| !section.is_removed) {
-        return html! {
-            div class="draft-question screen-only" {
-                p {
-                    (section.name) ": " (one_line(offered, usize::MAX)) " "
-                    span class="badge neutral" { "Draft, printed once you save it" }
-                }
-            }
-        };
     }
     let question = match &section.question {
         _ if section.kind == SectionKind::Suggested => "This would be a new section.",

@@ -71,8 +71,6 @@ pub(crate) struct SectionScreen {
 pub(crate) struct FormStart {
     pub heading: String,
     pub text: String,
-    /// A draft that the form shows before `text`, and that is saved even if the author changes nothing.
-    pub offered: Option<String>,
     pub basis: String,
     pub placeholder: String,
 }

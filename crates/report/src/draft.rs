@@ -46,10 +46,6 @@ pub struct DraftSection {
     pub preceding_html: String,
     /// The Markdown that editing starts from. It lacks a [live table](SectionKey::has_live_table).
     pub source: String,
-    /// The cause, the impact and the fix as Markdown, for a summary that nobody has written. It is not
-    /// printed until an author saves it.
-    #[serde(default)]
-    pub offered: Option<String>,
     /// Identifies what the record says for this section. A save passes it back.
     pub basis: String,
     /// What to ask while the section is empty.

@@ -7,7 +7,6 @@ use evidence::time::{Micros, Zone};
 use ledger::id::Slug;
 use ledger::model::authoring::SectionKey;
 use ledger::model::state::State;
-use ledger::replay::ratings::Ratings;
 use service_types::error::ApiError;
 use service_types::presence::OpenSection;
 use service_types::records::{Hits, IncidentListing, IncidentSummary, Incidents};
@@ -66,7 +65,4 @@ pub trait IncidentService: Send + Sync {
         slug: &Slug,
         seq: u64,
     ) -> Result<State, ApiError>;
-
-    /// Returns the ratings visible to the caller.
-    async fn load_ratings(&self, session: &Session, slug: &Slug) -> Result<Ratings, ApiError>;
 }

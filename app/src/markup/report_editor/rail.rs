@@ -17,7 +17,7 @@ pub(super) fn draw_outline(sheet: Sheet<'_>) -> Html {
                 } @else if section.suggestions.iter().any(|open| !open.suggestion.is_replaced) {
                     span class="status info" { span class=(Icon::Edit.class()) {} "Suggestion" }
                 } @else if !section.has_content {
-                    span class="meta" { @if section.offered.is_some() { "Draft" } @else { "Empty" } }
+                    span class="meta" { "Empty" }
                 } @else if let Some(stamp) = sheet.state.find_last_writing(&section.key) {
                     span class="meta" { "By " (sheet.name(&stamp.by)) }
                 } @else if !section.is_written && is_in_outline(section) {

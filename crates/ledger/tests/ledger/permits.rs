@@ -22,8 +22,8 @@ use ledger::model::command::{
 };
 use ledger::model::event::{
     Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed,
-    Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
-    SourceMode, StatedOutcome,
+    Occurred, Part, Pin, Precision, Profile, QuestionEnd, Relation, Role, Score, SourceMode,
+    StatedOutcome,
 };
 use ledger::model::linked_runs::AnalysisRequest;
 use ledger::model::refusal::RefusalKind;
@@ -456,14 +456,6 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
                 hypothesis: h1,
                 relation: Relation::RivalOf,
                 other: h2,
-            }),
-            "nnnyyyyyyy",
-        ),
-        (
-            Command::Hypothesis(HypothesisCommand::RateEvidence {
-                hypothesis: h1,
-                evidence: EvidenceId(1),
-                rating: Rating::Neutral,
             }),
             "nnnyyyyyyy",
         ),

@@ -12,7 +12,6 @@ use ledger::model::authoring::{Layout, OutlineEntry, PastBelief, SectionKey, Sta
 use ledger::model::event::Profile;
 use ledger::model::publication::Appendix;
 use ledger::model::state::State;
-use ledger::rules::summary::SummaryTexts;
 use ledger::text::{citations, one_line};
 use sha2::{Digest, Sha256};
 use views::context::ViewContext;
@@ -54,7 +53,6 @@ impl DraftSection {
             html: String::new(),
             preceding_html: String::new(),
             source: String::new(),
-            offered: None,
             basis: String::new(),
             question: None,
             has_content: false,
@@ -91,7 +89,6 @@ impl Describer<'_> {
         let is_outdated = edits.text.is_some() && !edits.basis.is_empty() && edits.basis != basis;
         DraftSection {
             source: edits.text.clone().unwrap_or_else(|| self.sources.write(key, generated)),
-            offered: self.offer_summary(section),
             basis,
             question: key.find_standard().and_then(|standard| standard.question).map(str::to_owned),
             has_content: !printed.content.is_empty(),
@@ -103,17 +100,6 @@ impl Describer<'_> {
             flags: self.list_flags(&printed.content, edits.text.is_some()),
             ..DraftSection::new(key.clone(), name.clone(), kind)
         }
-    }
-
-    /// A summary without a cause would only repeat the impact.
-    fn offer_summary(&self, section: &ArrangedSection) -> Option<String> {
-        let is_paragraph = |content: &Content| matches!(content, Content::Block(_));
-        let is_written = section.edits.text.is_some() || section.generated.iter().any(is_paragraph);
-        if section.entry.key.as_str() != SectionKey::SUMMARY || is_written {
-            return None;
-        }
-        let texts = SummaryTexts::of(self.state);
-        (!texts.causes.is_empty()).then(|| texts.join())
     }
 
     /// The generated content whose change can make the typed text of a section wrong.

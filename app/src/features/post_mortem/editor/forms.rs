@@ -112,9 +112,6 @@ fn render_fields(
     buttons: AnyView,
 ) -> Vec<AnyView> {
     let (mut shown, mut reworded) = (start.clone(), String::new());
-    if let (SheetForm::Write(_), Some(offered)) = (form, &start.offered) {
-        shown.text = format!("{offered}\n\n{}", start.text).trim_end().to_owned();
-    }
     if let Some(Suggestion { key, heading, text, .. }) = find_reworded(editor, form) {
         (reworded, shown.text) = (key, text);
         if !heading.is_empty() {
