@@ -82,8 +82,10 @@ test("a row of one sentence can be ruled out, or supported and marked as the roo
   assert.match(ruledOut.next, /^\s*Ruled out after .*Reopen/);
 
   assert.match((await readRow(right)).next, /Mark as root cause/);
-  await send("state-cause", { hypothesis: right, conclusion: "A node was drained.", "findings[0]": drain.id });
-  assert.match((await readRow(right)).claim, /^Root cause\s*No test passed/);
+  await send("mark-root-cause", { hypothesis: right, conclusion: "A node was drained.", title: "A node was drained", "findings[]": drain.id });
+  const { claim } = await readRow(right);
+  assert.match(claim, /^Root cause\s*No test passed/);
+  assert.equal(claim.match(/A node was drained/g).length, 1, "the title is not repeated by the text");
   const order = [...(await readMain()).matchAll(/<article[^>]*aria-label="(H-\d+)"/g)].map(([, id]) => id);
   assert.deepEqual(order, [right, "H-1", wrong]);
 });

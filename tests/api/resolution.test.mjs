@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { FAULT, toTime } from "../support/alerts.mjs";
-import { openRecurring } from "../support/recurring.mjs";
 import { buildAlert, startRelatedSite } from "../support/related.mjs";
 import { succeed } from "../support/released.mjs";
 
@@ -21,10 +20,6 @@ function connect(slug) {
     loadReport,
     send: (name, fields) => site.server.ada.send(name, { slug, ...fields }),
     loadFix: async () => findFix(await loadReport()),
-    async listBoxes(name) {
-      const inputs = (await read("?dialog=resolve")).match(/<input [^>]*>/g).filter((input) => input.includes(`answers[${name}]`));
-      return inputs.map((input) => ({ value: input.match(/value="(.*?)"/)[1], isChecked: input.includes(" checked") }));
-    },
   };
 }
 
@@ -100,17 +95,23 @@ test("a cause without a hypothesis is given once, in the person's words", async 
   assert.equal(countMatches(report, /A certificate expired/g), 1);
 });
 
-test("a cause is stated from findings without a test, which the report says", async () => {
+test("findings start as the support of a hypothesis only if no other is open, and the report says that it passed no test", async () => {
   const { call, send, read, loadReport } = await openIncident("Stated");
   for (const text of ["The queue is full.", "A worker is stuck."]) await call("/findings", { stream: "metrics", text, evidence: ["E-1"] });
-  const boxes = (await read("?dialog=state-cause")).match(/<input [^>]*name="findings\[[^>]*>/g);
-  assert.deepEqual(boxes.map((box) => [box.match(/value="(.*?)"/)[1], box.includes(" checked")]), [["F-1", true], ["F-2", true]]);
-  const conclusion = "A stuck worker filled the queue.";
-  await assert.rejects(send("state-cause", { conclusion }), /no finding is chosen/);
-  await send("state-cause", { conclusion, "findings[1]": "F-2" });
+  async function listFindings() {
+    const boxes = (await read("?dialog=root-cause&item=H-1")).match(/<input [^>]*name="findings\[[^>]*>/g);
+    return boxes.map((box) => [box.match(/value="(.*?)"/)[1], box.includes(" checked")]);
+  }
+  const mark = { hypothesis: "H-1", conclusion: "A stuck worker filled the queue." };
+  await send("note-hunch", { text: mark.conclusion });
+  assert.deepEqual(await listFindings(), [["F-1", true], ["F-2", true]]);
+  await send("note-hunch", { text: "The disk is slow." });
+  assert.deepEqual(await listFindings(), [["F-1", false], ["F-2", false]]);
+
+  await assert.rejects(send("mark-root-cause", mark), /nothing supports H-1/);
+  await send("mark-root-cause", { ...mark, "findings[]": "F-2" });
   assert.match(await loadReport(), /## Root cause\n\nA stuck worker filled the queue.*has not passed a test/s);
   assert.doesNotMatch(await loadReport(), /Not confirmed/);
-  assert.deepEqual((await read("?dialog=state-cause")).match(/value="F-\d"/g), ['value="F-1"']);
 });
 
 test("an unknown cause marks no hypothesis", async () => {
@@ -129,37 +130,16 @@ test("resolving replaces no impact that was written after its dialog opened", as
   assert.equal((await call("")).status, "investigating");
 });
 
-test("the chosen episodes become the periods of impact", async () => {
-  const episodes = [0, 1, 2].map((hour) => [FAULT + hour * HOUR, FAULT + hour * HOUR + 600]);
-  const { send, listBoxes, loadReport } = connect(await openRecurring(site.ada, "Waves", episodes));
-  const [first, , last] = await listBoxes("periods");
-  await send("resolve-with-fixes", { summary: "It ended.", "answers[records_periods]": "true", "answers[periods][0]": first.value, "answers[periods][1]": last.value });
-  assert.match(await loadReport(), /about 20 min in 2 periods/);
-  assert.deepEqual((await listBoxes("periods")).map(({ isChecked }) => isChecked), [true, false, true]);
-});
-
-test("an episode from days before the incident starts unselected", async () => {
-  const episodes = [FAULT - 240 * HOUR, FAULT - HOUR, FAULT].map((start) => [start, start + 600]);
-  const { send, listBoxes } = connect(await openRecurring(site.ada, "Old", episodes));
-  await send("save-entry", { text: "Errors began.", at: toTime(FAULT), milestone: "onset" });
-  assert.deepEqual((await listBoxes("periods")).map(({ isChecked }) => isChecked), [false, true, true]);
-});
-
-test("a wrong answer resolves nothing, and an episode that goes on is not offered", async () => {
-  const { call, send, listBoxes } = await openIncident("Refused");
+test("a wrong answer resolves nothing", async () => {
+  const { call, send } = await openIncident("Refused");
   await call("/actions", { text: "Add disks" });
-  const choose = (start, end) => ({ "answers[records_periods]": "true", "answers[periods][]": `${toTime(start)}/${toTime(end)}` });
   for (const [answers, reason] of [
     [{ "answers[fixes][]": "A-1" }, /not recorded as done/],
     [{ "answers[fixes][]": "H-1" }, /only an action/],
-    [choose(FAULT, FAULT - HOUR), /not valid/],
-    [choose(HOUR, FAULT), /more than a year/],
-    [choose(FAULT, Date.now() / 1000 + HOUR), /in the future/],
   ]) {
     await assert.rejects(send("resolve-with-fixes", { summary: "It ended.", ...answers }), reason);
   }
   assert.equal((await call("")).status, "investigating");
-  assert.deepEqual(await listBoxes("periods"), []);
 });
 
 test("a title that is posted with two root causes is the report's, and names neither cause", async () => {

@@ -9,7 +9,6 @@ const CAUSE = "The importer holds a transaction open";
 const IMPACT = "No labels were printed";
 const FIX = "Roll the importer back";
 const STATUS = "The backlog grows.";
-const SUMMARY = `${CAUSE} (H-1). ${IMPACT} (F-2). Fix: ${FIX} (A-1).`;
 const ENTITIES = { amp: "&", lt: "<", gt: ">", quot: '"' };
 
 const site = await startRelatedSite({ after }, "", { firstLook: false });
@@ -56,19 +55,17 @@ async function investigate(name, { isLinked = true } = {}) {
   };
 }
 
-const ALL_THREE = new RegExp(`^${CAUSE}.*${IMPACT}.*Fix: ${FIX}`);
-
 test("each fact is typed once on the way from the hypothesis to the export", async () => {
   const incident = await investigate("Once");
   await incident.writeStatus(STATUS);
   await incident.mark();
   await incident.fix();
-  await incident.resolve({ "ending[status]": "replace" });
+  await incident.resolve();
 
   const { hypotheses, impact, stand } = await incident.loadState();
   assert.deepEqual([Object.values(hypotheses)[0].text, impact.map(({ text }) => text)], [CAUSE, [`${IMPACT} (F-2).`]]);
-  assert.deepEqual(stand.map(({ text }) => text), [STATUS, SUMMARY]);
-  assert.match(await incident.loadSection("Summary"), ALL_THREE);
+  assert.deepEqual(stand.map(({ text }) => text), [STATUS, `Root cause: ${CAUSE} (H-1).`]);
+  assert.equal(await incident.loadSection("(?:Summary|Status|Last status)"), "");
   for (const [heading, text] of [["Root cause", CAUSE], ["Impact", IMPACT], ["Fix", FIX]]) assert.ok((await incident.loadSection(heading)).startsWith(text), heading);
 });
 
@@ -82,52 +79,49 @@ test("marking a cause leaves a person's status with its author and time, and off
   assert.equal((await open("?dialog=update-status&start=draft", "update-summary")).status, `Root cause: ${CAUSE} (H-1).`);
 });
 
-test("marking a cause updates an accepted draft, which has nobody's own words", async () => {
-  const { submit, loadStatus } = await investigate("Drafted");
-  await submit("?dialog=update-status", "update-summary");
-  assert.equal((await loadStatus()).text, `Leading hypothesis: ${CAUSE} (H-1).`);
-  await submit("?dialog=root-cause&item=H-1", "mark-root-cause", { title: "Labels stalled" });
+test("no status is drafted until a cause is marked, which then becomes the status", async () => {
+  const { open, mark, loadStatus } = await investigate("Drafted");
+  assert.equal((await open("?dialog=update-status", "update-summary")).status, "");
+  await mark();
   assert.equal((await loadStatus()).text, `Root cause: ${CAUSE} (H-1).`);
 });
 
-test("resolving keeps a status from after the fix as the summary", async () => {
-  const { mark, fix, writeStatus, resolve, loadStatus, loadSection } = await investigate("Closing");
-  await mark();
+test("resolving shows the sentence that was marked, and the report follows its correction", async () => {
+  const { submit, open, fix, resolve, loadSection } = await investigate("Same");
+  await submit("?dialog=root-cause&item=H-1", "mark-root-cause", { conclusion: "An open transaction held the labels back." });
+  assert.equal((await open("?dialog=resolve", "resolve-with-fixes"))["ending[conclusions][H-1]"], "An open transaction held the labels back.");
   await fix();
-  await writeStatus("All labels are out.");
-  const written = await loadStatus();
-  await resolve();
-  assert.deepEqual(await loadStatus(), written);
-  assert.match(await loadSection("(?:Summary|Last status)"), /All labels are out/);
-});
-
-test("resolving offers to replace a status from before the fix, with the answers as they are sent", async () => {
-  const { writeStatus, send, open, resolve, loadSection, loadStatus } = await investigate("Reworded");
-  await writeStatus(STATUS);
-  await send("record-action", { text: "Roll back, but capture the transaction first" });
-  assert.equal((await open("?dialog=resolve", "resolve-with-fixes"))["ending[status]"], "replace");
-  await resolve({ "answers[wordings][A-1]": "We rolled back", "ending[impact]": "Labels were late" });
-  assert.equal((await loadStatus()).text, `${CAUSE} (H-1). Labels were late. Fix: We rolled back (A-1).`);
+  await resolve({ "ending[conclusions][H-1]": "The importer never committed.", "answers[wordings][A-1]": "We rolled back" });
+  assert.equal((await open("?dialog=root-cause&item=H-1", "mark-root-cause")).conclusion, "The importer never committed.");
+  assert.match(await loadSection("Root cause"), /^The importer never committed/);
   assert.match(await loadSection("Fix"), /^We rolled back/);
 });
 
-test("an unknown cause does not displace a status that the person keeps", async () => {
+test("by default, not even a status from after the fix is the final word", async () => {
+  const { mark, fix, writeStatus, resolve, loadStatus, loadSection, loadText } = await investigate("Closing");
+  await mark();
+  await fix();
+  await writeStatus("We are monitoring.");
+  assert.match(await loadText("?dialog=resolve"), /Resolving replaces the status/);
+  await resolve();
+  assert.equal((await loadStatus()).text, `Root cause: ${CAUSE} (H-1).`);
+  assert.equal(await loadSection("(?:Summary|Status|Last status)"), "");
+});
+
+test("a status that the person keeps is the summary, even if the cause is not known", async () => {
   const { fix, writeStatus, resolve, loadSection } = await investigate("Unknown");
   await fix();
   await writeStatus("All labels are out.");
-  await resolve({ "ending[causes][]": "unknown" });
+  await resolve({ "ending[causes][]": "unknown", "ending[keeps_status]": "true" });
   assert.match(await loadSection("Summary"), /^All labels are out/);
 });
 
-test("without a status, the report's editor starts the summary from the three texts", async () => {
-  const { fix, resolve, open, submit, loadSection } = await investigate("Edited");
+test("neither the report nor its editor repeats the three texts as a summary", async () => {
+  const { fix, resolve, open, loadSection } = await investigate("Edited");
   await fix();
   await resolve();
-  const form = ["/post-mortem?edit=summary", "save-report-section"];
-  assert.equal((await open(...form)).text, SUMMARY);
-  await submit(...form);
-  assert.match(await loadSection("Summary"), ALL_THREE);
-  assert.equal((await open(...form)).text, SUMMARY);
+  assert.equal((await open("/post-mortem?edit=summary", "save-report-section")).text, "");
+  assert.doesNotMatch(await loadSection("Summary"), new RegExp(`${CAUSE}|${IMPACT}|${FIX}`));
 });
 
 test("the impact gains the findings that were recorded after it", async () => {
@@ -137,21 +131,24 @@ test("the impact gains the findings that were recorded after it", async () => {
   assert.equal((await open("?dialog=resolve", "resolve-with-fixes"))["ending[impact]"], `${IMPACT} (F-2). Some rows were lost (F-3).`);
 });
 
-test("a hypothesis without support is marked by choosing its findings", async () => {
-  const { submit, loadState, loadSection } = await investigate("Unlinked", { isLinked: false });
-  const form = ["?dialog=root-cause&item=H-1", "state-cause"];
-  await assert.rejects(submit(...form), /no finding is chosen/);
-  await submit(...form, { "findings[0]": "F-1" });
-  assert.equal(Object.keys((await loadState()).hypotheses).length, 1);
-  assert.match(await loadSection("Root cause"), new RegExp(`^${CAUSE}(?!.*Not confirmed)`));
-});
+for (const [dialog, name] of [["marking", ({ mark }) => mark()], ["resolving", ({ resolve }) => resolve({ "ending[causes][]": "H-1" })]]) {
+  test(`${dialog} makes the chosen findings the support of a hypothesis that has none`, async () => {
+    const incident = await investigate(`Unlinked ${dialog}`, { isLinked: false });
+    await incident.fix();
+    await name(incident);
+    const { cause, links } = (await incident.loadState()).hypotheses["H-1"];
+    assert.deepEqual([Boolean(cause), links.map(({ finding }) => finding)], [true, ["F-1"]]);
+    assert.match(await incident.loadSection("Root cause"), new RegExp(`^${CAUSE}(?!.*Not confirmed)`));
+  });
+}
 
 test("resolving takes the sentence of a hypothesis without support, and does not mark it", async () => {
-  const { fix, resolve, loadState, loadSection } = await investigate("Unsupported", { isLinked: false });
+  const { send, fix, resolve, loadState, loadSection } = await investigate("Unsupported", { isLinked: false });
+  await send("note-hunch", { text: "The printer is off." });
   await fix();
-  await resolve({ "ending[causes][]": "own:H-1" });
+  await resolve({ "ending[causes][]": "H-1" });
   assert.ok((await loadSection("Root cause")).startsWith(CAUSE));
-  assert.ok(!Object.values((await loadState()).hypotheses)[0].cause);
+  assert.ok(!(await loadState()).hypotheses["H-1"].cause);
 });
 
 const RIVAL = "The printer queue is full";
@@ -186,7 +183,7 @@ for (const [earlier, remark, title] of [["trigger", /1 other hypothesis was kept
   });
 }
 
-test("another root cause outdates the status and the next step, and one click replaces both", async () => {
+test("another root cause outdates the status and the next step, and one click replaces the status", async () => {
   const { submit, loadText, loadStatus } = await doubtCause("Overtaken");
   await submit("?dialog=update-status", "update-summary", { status: "It was the importer.", next_step: "Find its owner." });
   assert.doesNotMatch(await loadText(""), /Out of date/);
@@ -194,7 +191,8 @@ test("another root cause outdates the status and the next step, and one click re
   assert.equal((await loadText("")).match(/Out of date: “The printer queue is full” was marked as the root cause/g).length, 2);
   await submit("", "accept-drafts");
   assert.match((await loadStatus()).text, new RegExp(`^Root cause: ${RIVAL}`));
-  assert.doesNotMatch(await loadText(""), /Out of date|Find its owner/);
+  assert.match(await loadText(""), /Next step\s*Out of date: .*Find its owner/s);
+  assert.equal((await loadText("")).match(/Out of date/g).length, 1);
 });
 
 test("a later verdict outdates the status that quoted an earlier one", async () => {

@@ -243,14 +243,12 @@ test("an address with a time that is none says so and shows now", async () => {
   assert.deepEqual(complaints, []);
 });
 
-test("the log in chunks holds every event once, without a rating", async () => {
+test("the log in chunks holds every event once", async () => {
   const cookie = await demo.be("demo-code-review");
   const { seq } = await readState(demo.address, cookie);
   const answer = await fetch(`${demo.address}${room}/log?after=10&epoch=0`, { headers: { cookie } });
   const entries = await answer.json();
   assert.deepEqual(entries.map((entry) => entry.seq), Array.from({ length: seq - 10 }, (_, place) => place + 11));
-  const ratings = entries.map(({ event }) => event.event?.Hypothesis?.EvidenceRated).filter(Boolean).map(({ rating }) => rating);
-  assert.ok(ratings.length >= 40 && ratings.every((rating) => rating === null), JSON.stringify(ratings));
   assert.match(answer.headers.get("cache-control"), /^private/);
 });
 

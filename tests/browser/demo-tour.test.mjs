@@ -86,7 +86,7 @@ const { streams } = await readState(demo.address, await demo.be(COORDINATOR));
 const queried = streams.filter(({ source }) => source);
 
 test("the search finds a page of each kind", () => {
-  const expected = ["", "/wall", "/s/broker-logs", "/consumer-groups", "/playbooks", "/hypotheses?view=matrix"];
+  const expected = ["", "/wall", "/s/broker-logs", "/consumer-groups", "/playbooks", "/hypotheses?view=retractions"];
   assert.deepEqual(expected.filter((path) => !paths.has(INCIDENT + path)), []);
   assert.ok(queried.length > 0);
 });

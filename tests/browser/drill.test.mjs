@@ -115,7 +115,7 @@ async function investigate(you, engineer, server) {
   await assertRoomFits(you, "recovered");
 
   await you.click("Resolve incident");
-  await you.fill("The cause in your own words", CAUSE, you.dialog);
+  await you.fill("What caused it?", CAUSE, you.dialog);
   await you.click("Resolve and open the report", you.dialog);
   await you.page.waitForURL("**/post-mortem");
   await hydrated(you.page);

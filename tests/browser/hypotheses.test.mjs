@@ -1,4 +1,4 @@
-// Proposing, testing, editing and rating hypotheses.
+// Proposing, testing and editing hypotheses.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,6 @@ import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
 
 const path = "/i/lock-convoy/hypotheses";
 const row = (page, id) => page.getByRole("article", { name: id, exact: true });
-const cell = (page, hypothesis, evidence) => page.getByRole("cell", { name: `${evidence} for ${hypothesis}` });
 
 test("a sentence becomes a row in two actions, and its test rules it out in a second browser", async () => {
   const lead = await demo.open(browser, "demo-coordinator", path);
@@ -171,48 +170,4 @@ test("a bare sentence is accepted by the dialog, and by the table without JavaSc
   await page.keyboard.press("Enter");
   for (const name of ["A clock drifted.", "DNS is slow."]) await page.getByRole("heading", { name }).waitFor();
   await Promise.all([context.close(), lead.context.close()]);
-});
-
-test("the matrix works by keyboard and hides other ratings until the user rates", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-code-review", `${path}?view=matrix`);
-  await page.locator('[data-cell="0 0"]').focus();
-  for (const [key, expected] of [["Up", "0 0"], ["Right", "0 1"], ["Down", "1 1"], ["Left", "1 0"], ["Left", "1 0"]]) {
-    await page.keyboard.press(`Arrow${key}`);
-    assert.equal(await page.locator(":focus").getAttribute("data-cell"), expected);
-  }
-  const target = cell(page, "H-1", "E-55");
-  await target.getByText("2 ratings", { exact: true }).waitFor();
-  await target.getByRole("link").press("2");
-  // The mean of -2, -2 and -1.
-  await target.getByText("3 ratings, mean -1.7").waitFor();
-  await target.locator(":focus").waitFor();
-  assert.deepEqual(await findBarriers(page), []);
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("evidence is rated without JavaScript", async () => {
-  const { context, page } = await openPage(browser, { javaScriptEnabled: false });
-  await demo.enter(context, "demo-metrics");
-  await page.goto(`${demo.address}${path}?view=matrix`);
-  await cell(page, "H-4", "E-72").getByRole("link").click();
-  await dialog(page).getByLabel("Very consistent").check();
-  await dialog(page).getByRole("button", { name: "Rate" }).click();
-  await page.goto(`${demo.address}${path}?view=matrix`);
-  await cell(page, "H-4", "E-72").getByText("Very consistent").waitFor();
-  await context.close();
-});
-
-test("live events omit the value of a rating", async () => {
-  const cookie = await demo.be("demo-code-review");
-  const stop = new AbortController();
-  const answer = await fetch(`${demo.address}/i/lock-convoy/live?after=0`, { headers: { cookie, accept: "text/event-stream" }, signal: stop.signal });
-  let text = "";
-  for await (const chunk of answer.body) {
-    text += Buffer.from(chunk).toString();
-    if ((text.match(/"EvidenceRated":/g) ?? []).length >= 40) break;
-  }
-  stop.abort();
-  const ratings = [...text.matchAll(/"EvidenceRated":\{[^}]*"rating":([^},]+)/g)].map(([, rating]) => rating);
-  assert.ok(ratings.length >= 40 && ratings.every((rating) => rating === "null"), [...new Set(ratings)].join(", "));
 });

@@ -97,7 +97,7 @@ async function listPages() {
   assert.equal(new Set([...ids].map((id) => id.split("-")[0])).size, 11, "every kind of item has a page");
   const encoded = encodeURIComponent(MARKUP);
   const pages = [
-    ...["ruled-out", "retractions", "matrix", "predictions", "contradictions"].map((view) => `hypotheses?view=${view}`), "timeline?dialog=longest-gaps",
+    ...["ruled-out", "retractions", "predictions", "contradictions"].map((view) => `hypotheses?view=${view}`), "timeline?dialog=longest-gaps",
     "hypotheses", "timeline", "leadership", "queue-map", "brief", "wall", "people", "playbooks", "thread-dumps", "calculate?e=E-1", "consumer-groups", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
     "post-mortem", "post-mortem?for=management", "post-mortem?for=customer", "post-mortem?view=preview",
     ...["title", "new", "background", "background.suggest", encoded].map((form) => `post-mortem?edit=${form}`),

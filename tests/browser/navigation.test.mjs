@@ -61,7 +61,7 @@ test("the menu of Hypotheses shows a list in place of the table, and a row leads
   await page.getByRole("link", { name: "Show the table" }).click();
   await page.getByRole("article", { name: "H-4" }).getByRole("group", { name: "Next" }).getByRole("link", { name: "Show the steps" }).click();
   await findPanel(page, "Explanation").locator(".proof").first().waitFor();
-  await openHypothesesView(page, "Evidence matrix");
+  await openHypothesesView(page, "All contradictions");
   await page.getByRole("link", { name: "Playbook checks" }).click();
   await findHeading(page, "Playbook checks").waitFor();
 });
@@ -72,7 +72,7 @@ test("the address of each former tab of Hypotheses shows what that tab listed", 
   await findPanel(page, "Ruled out").getByRole("group", { name: "Retractions" }).waitFor();
   const panels = {
     state: "All hypotheses", hunches: "All hypotheses", retractions: "All retractions",
-    matrix: "Evidence matrix", predictions: "Tests with an expected result", contradictions: "All contradictions",
+    matrix: "All hypotheses", predictions: "Tests with an expected result", contradictions: "All contradictions",
   };
   for (const [view, name] of Object.entries(panels)) {
     await page.goto(`${demo.address}${INCIDENT}/hypotheses?view=${view}`);
@@ -96,7 +96,7 @@ test("the palette finds every page and view that has no link in the sidebar", as
     await findHeading(page, name).waitFor();
   }
   const panels = [
-    ["matrix", "Evidence matrix"], ["ruled out", "Ruled out"], ["tests with", "Tests with an expected result"],
+    ["ruled out", "Ruled out"], ["tests with", "Tests with an expected result"],
     ["retractions", "All retractions"], ["contradictions", "All contradictions"],
   ];
   for (const [text, name] of panels) {

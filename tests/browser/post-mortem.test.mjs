@@ -99,9 +99,3 @@ test("an unknown incident, stream, version or appendix is an error", async () =>
   }
   assert.match(await (await fetchAs("demo-metrics", `${PATH}.md?appendices=notes`)).text(), /"notes" is not an appendix/);
 });
-
-test("a downloaded bundle withholds the ratings", async () => {
-  const { records } = await (await fetchAs("demo-code-review", `${PATH}.json`)).json();
-  const ratings = records.filter(({ kind }) => kind === "evidence.rated");
-  assert.ok(ratings.length > 0 && ratings.every(({ body }) => body === null));
-});

@@ -65,7 +65,7 @@ export async function resolveIncident(page, { cause, impact, summary } = {}) {
   const opened = dialog(page, "Resolve incident");
   if (cause) {
     await opened.getByRole("radio", { name: /^(In your own words|Something else)$/ }).check();
-    await opened.getByLabel("The cause in your own words").fill(cause);
+    await opened.getByRole("textbox", { name: "What caused it?" }).fill(cause);
   }
   if (impact) await opened.getByLabel("What was the impact?").fill(impact);
   if (summary) {

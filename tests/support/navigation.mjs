@@ -18,7 +18,7 @@ export async function openKafkaTab(page, name) {
 /**
  * Shows a view of the Hypotheses page, which must be open.
  * @param {Page} page
- * @param {"Evidence matrix" | "Tests with an expected result" | "All contradictions" | "All retractions"} name
+ * @param {"Tests with an expected result" | "All contradictions" | "All retractions"} name
  */
 export async function openHypothesesView(page, name) {
   await chooseFromMenu(page.getByRole("main"), "More tools", name);

@@ -110,9 +110,8 @@ export const TUTORIAL = {
 
   async "Export the post-mortem"(you) {
     await you.click("Resolve incident");
-    await you.see("What caused it?", you.dialog);
     const conclusion = "One member of each replication group fetches 4,742 partitions, and those wide fetches block broker-a.";
-    await you.fill("How did it cause the impact?", conclusion, you.dialog);
+    await you.fill("What caused it?", conclusion, you.dialog);
     await you.see("What fixed it?", you.dialog);
     await you.click("Resolve and open the report", you.dialog);
     await you.page.waitForURL("**/post-mortem");

@@ -8,9 +8,9 @@ use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::recipient::Recipient;
 use evidence::time::Micros;
-use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
+use ledger::id::{AnyId, CommandId, HypothesisId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
-use ledger::model::event::{Observed, Rating, Relation};
+use ledger::model::event::{Observed, Relation};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -20,7 +20,6 @@ use views::finding_uses::OtherFinding;
 use views::hypothesis_board::HypothesisBoard;
 use views::hypothesis_review::HypothesisReviews;
 use views::hypothesis_table::HypothesisTable;
-use views::matrix::Matrix;
 
 #[cfg(feature = "ssr")]
 use super::request::{
@@ -152,23 +151,6 @@ pub async fn demote_hypothesis(
         .await
 }
 
-/// Rates how well a piece of evidence fits a hypothesis.
-#[server(prefix = "/rpc", endpoint = "rate-evidence")]
-pub async fn rate_evidence(
-    slug: Slug,
-    command_id: CommandId,
-    hypothesis: HypothesisId,
-    evidence: EvidenceId,
-    rating: Rating,
-) -> Result<CommandResult, ApiError> {
-    execute(
-        slug,
-        command_id,
-        Command::Hypothesis(HypothesisCommand::RateEvidence { hypothesis, evidence, rating }),
-    )
-    .await
-}
-
 /// Records the answer that a hypothesis predicts for a question; an empty answer removes it.
 #[server(prefix = "/rpc", endpoint = "expect-answer")]
 pub async fn expect_answer(
@@ -191,17 +173,15 @@ pub async fn expect_answer(
 pub async fn read_reviewed_board(
     slug: Slug,
     #[server(default)] at: Option<Micros>,
-) -> Result<Page<(HypothesisBoard, Matrix, HypothesisReviews)>, ApiError> {
+) -> Result<Page<(HypothesisBoard, HypothesisReviews)>, ApiError> {
     use views::hypothesis_board::hypothesis_board;
     use views::hypothesis_review::review_hypotheses;
-    use views::matrix::matrix;
 
     let (backend, session) = request_context().await?;
     let snapshot = backend.incidents.load_snapshot(&session, &slug, at).await?;
-    let ratings = backend.incidents.load_ratings(&session, &slug).await?.given_by(&snapshot.state);
     let (state, me) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let board = hypothesis_board(state, &snapshot.names, me);
-    let view = (board, matrix(state, &ratings, me), review_hypotheses(state));
+    let view = (board, review_hypotheses(state));
     Ok(Page { frame: snapshot.frame, view })
 }
 

@@ -3,7 +3,6 @@
 
 use super::codec::Text;
 use ledger::id::{EvidenceId, Slug};
-use ledger::replay::ratings::Ratings;
 use leptos::prelude::*;
 use report::Difference;
 use server_fn::codec::GetUrl;
@@ -78,13 +77,6 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
 pub async fn search(#[server(default)] text: String) -> Result<Hits, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     backend.incidents.search_incidents(&session, &text).await
-}
-
-/// Returns ratings only for the cells that the caller has rated.
-#[server(name = ReadRatings, prefix = "/rpc", endpoint = "ratings", input = GetUrl, output = Text)]
-pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    backend.incidents.load_ratings(&session, &slug).await
 }
 
 /// The parsed content of a piece of evidence.

@@ -1,8 +1,11 @@
 //! Resolving an incident together with its cause, its fixes and its impact.
 
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
+
 #[cfg(feature = "ssr")]
 mod commands;
 
+use super::impact::ImpactTimes;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
 use leptos::prelude::*;
@@ -13,15 +16,8 @@ use std::collections::BTreeMap;
 /// The choice of a cause that is no hypothesis.
 pub(crate) const OWN_CAUSE: &str = "own";
 pub(crate) const UNKNOWN_CAUSE: &str = "unknown";
-/// The label of [`UNKNOWN_CAUSE`], which becomes the summary unless the person writes one.
-pub(crate) const UNKNOWN_CAUSE_TEXT: &str = "The cause is not known.";
-/// The choice of a hypothesis that cannot be marked starts with this, and goes on with its ID.
-pub(crate) const UNSUPPORTED_CAUSE: &str = "own:";
-/// The two choices for a status in somebody's own words.
-pub(crate) const KEEP_STATUS: &str = "keep";
-pub(crate) const REPLACE_STATUS: &str = "replace";
 
-/// The fixes and the periods of impact.
+/// The fixes.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Answers {
@@ -33,25 +29,24 @@ pub struct Answers {
     /// A further fix that is not on record, and when it was done.
     new_fix: String,
     new_fix_at: String,
-    /// Without it, the timeline gives the periods.
-    records_periods: bool,
-    periods: Vec<String>,
 }
 
 /// The cause and the impact. A part that is blank stays as it is.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Ending {
-    /// The IDs of the root causes, or else [`OWN_CAUSE`], [`UNSUPPORTED_CAUSE`] or [`UNKNOWN_CAUSE`].
+    /// The IDs of the root causes, or else [`OWN_CAUSE`] or [`UNKNOWN_CAUSE`].
     causes: Vec<String>,
     /// By the ID of their hypothesis. Only those of `causes` are saved.
     conclusions: BTreeMap<String, String>,
+    /// The findings that become the support of a hypothesis, by its ID.
+    findings: BTreeMap<String, Vec<String>>,
     own_cause: String,
     /// The hypothesis for which the form offered a trigger.
     trigger_of: String,
     impact: String,
-    /// [`KEEP_STATUS`], [`REPLACE_STATUS`] or blank. A summary replaces the status in any case.
-    status: String,
+    /// Whether the present status becomes the summary, unless one is typed.
+    keeps_status: bool,
     opens_report: bool,
 }
 
@@ -66,6 +61,7 @@ pub async fn resolve_with_fixes(
     #[server(default)] answers: Answers,
     #[server(default)] ending: Ending,
     #[server(default)] trigger: String,
+    #[server(default)] impact: ImpactTimes,
 ) -> Result<CommandResult, ApiError> {
     use super::request::{incident_times, parse_event_time, redirect_locally};
     use super::root_cause::trigger::add_trigger;
@@ -78,7 +74,8 @@ pub async fn resolve_with_fixes(
     let mut first = ending.list_cause_commands(&state)?;
     first.extend(new_fix.as_ref().map(commands::NewFix::to_command));
     let mut last: Vec<_> = ending.write_impact(&state).into_iter().collect();
-    let summary = ending.complete_summary(&state, summary, &answers)?;
+    last.extend(impact.to_command(&times)?);
+    let summary = ending.complete_summary(&state, summary);
     last.push(Command::Incident(IncidentCommand::Resolve { summary, at }));
     last.extend(answers.reword_fixes(&state));
 

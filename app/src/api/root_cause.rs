@@ -3,6 +3,8 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 #[cfg(feature = "ssr")]
+pub(super) mod conclusion;
+#[cfg(feature = "ssr")]
 mod times;
 #[cfg(feature = "ssr")]
 pub(super) mod trigger;
@@ -12,9 +14,7 @@ use evidence::time::Micros;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use ledger::model::command::CommandResult;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{
-    Command, HypothesisChange, HypothesisCommand, ItemCommand, NoteCommand, ReportField,
-};
+use ledger::model::command::{Command, HypothesisCommand, ItemCommand, NoteCommand, ReportField};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -23,7 +23,6 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
-use std::collections::BTreeMap;
 
 /// What the record says about the time of the first undated Cause step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,6 +63,7 @@ pub async fn list_trigger_choices(
     Ok(choices.iter().map(trigger::Choice::to_option).collect())
 }
 
+/// `findings` become the support of a hypothesis that has none.
 /// A blank `title` leaves the report with the incident's. `trigger` is blank, or a value from
 /// `trigger-choices`. `trigger_at` and `cause_at` date a Trigger and a Cause step that have no time.
 ///
@@ -75,6 +75,7 @@ pub async fn mark_root_cause(
     command_id: CommandId,
     hypothesis: HypothesisId,
     #[server(default)] conclusion: String,
+    #[server(default)] findings: Vec<String>,
     #[server(default)] title: String,
     #[server(default)] renames_incident: bool,
     #[server(default)] trigger: String,
@@ -84,17 +85,16 @@ pub async fn mark_root_cause(
     #[server(default)] text: String,
     #[server(default)] earlier: Option<EarlierCauses>,
 ) -> Result<CommandResult, ApiError> {
+    use self::conclusion::Conclusion;
     use super::request::{execute, non_blank, parse_id};
 
     let rival: Option<HypothesisId> = parse_id(&rival)?;
     let state = super::load_snapshot(&slug, None).await?.state;
     let dated = times::date_steps(&state, hypothesis, &trigger_at, &cause_at)?;
-    let mut commands = unmark_others(&state, hypothesis, earlier);
+    let mut commands = Vec::new();
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
-        commands.push(Command::Hypothesis(HypothesisCommand::Change(
-            hypothesis,
-            HypothesisChange::Conclude { text: conclusion },
-        )));
+        let answer = Conclusion { hypothesis, text: &conclusion, findings: &findings };
+        commands = answer.list_commands(&state, earlier)?;
         // A title changes the draft of the status, which the conclusion must still recognize.
         commands.extend(title_report(&state, hypothesis, &title, earlier));
     }
@@ -109,68 +109,6 @@ pub async fn mark_root_cause(
         self::trigger::add_trigger(commands, Into::into, &slug, hypothesis, dated, &trigger)
             .await?;
     execute(slug, command_id, batch).await
-}
-
-/// Links `findings` to `hypothesis` as its support, and marks it as a root cause, in one write. Without
-/// a `hypothesis`, `conclusion` is added as one.
-#[server(prefix = "/rpc", endpoint = "state-cause")]
-pub async fn state_cause(
-    slug: Slug,
-    command_id: CommandId,
-    conclusion: String,
-    #[server(default)] findings: BTreeMap<String, String>,
-    #[server(default)] hypothesis: String,
-) -> Result<CommandResult, ApiError> {
-    use super::request::{execute, invalid, parse_id};
-    use ledger::id::AnyId;
-    use services::batch::Batch;
-
-    if findings.is_empty() {
-        return Err(invalid("state the cause", "no finding is chosen. Choose at least one"));
-    }
-    let add = Command::Hypothesis(HypothesisCommand::NoteHunch { text: conclusion.clone() });
-    let mut changes = Vec::new();
-    for finding in findings.values() {
-        changes.extend(parse_id(finding)?.map(HypothesisChange::Support));
-    }
-    changes.push(HypothesisChange::Conclude { text: conclusion });
-    let mark = move |item: AnyId| -> Vec<Command> {
-        let AnyId::HypothesisId(id) = item else { return Vec::new() };
-        changes
-            .iter()
-            .map(|change| Command::Hypothesis(HypothesisCommand::Change(id, change.clone())))
-            .collect()
-    };
-    let batch: Batch = match parse_id::<HypothesisId>(&hypothesis)? {
-        Some(id) => mark(id.into()).into(),
-        None => Batch::creating(add, mark),
-    };
-    execute(slug, command_id, batch).await
-}
-
-/// The new root cause is the reason, so nobody has to type one.
-#[cfg(feature = "ssr")]
-fn unmark_others(
-    state: &State,
-    cause: HypothesisId,
-    earlier: Option<EarlierCauses>,
-) -> Vec<Command> {
-    let others = root_causes(state).into_iter().map(|other| other.id).filter(|id| *id != cause);
-    let unmark = |hypothesis: HypothesisId| match earlier? {
-        EarlierCauses::Trigger => {
-            let why = format!("It only set off the root cause ({cause}).");
-            Some(Command::Hypothesis(HypothesisCommand::Demote { hypothesis, why }))
-        }
-        EarlierCauses::Superseded => {
-            let successor = Some(cause);
-            Some(Command::Hypothesis(HypothesisCommand::Change(
-                hypothesis,
-                HypothesisChange::Supersede { successor },
-            )))
-        }
-        EarlierCauses::Kept => None,
-    };
-    others.filter_map(unmark).collect()
 }
 
 /// A report shares the title of its only root cause. With several, the title names none of them, and a

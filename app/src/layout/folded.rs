@@ -6,10 +6,9 @@ use crate::ui::page::PageContext;
 use leptos::prelude::*;
 
 /// The label of each view, and its address within the incident.
-const VIEWS: [(&str, &str); 11] = [
+const VIEWS: [(&str, &str); 10] = [
     ("Hypotheses: Ruled out", "hypotheses?view=ruled-out"),
     ("Hypotheses: Retractions", "hypotheses?view=retractions"),
-    ("Hypotheses: Evidence matrix", "hypotheses?view=matrix"),
     ("Hypotheses: Tests with an expected result", "hypotheses?view=predictions"),
     ("Hypotheses: All contradictions", "hypotheses?view=contradictions"),
     ("Timeline: Order by time occurred", "timeline"),

@@ -1,30 +1,25 @@
 //! The dialog that ends an incident by asking for its cause, its fix and its impact, and the one that
-//! corrects the fixes and the periods of impact later.
+//! corrects the fixes later.
 
 mod cause;
-mod summary;
 
 use super::dialogs::form;
+use super::impact::render_times;
 use crate::api::resolution::{NameFixes, ResolveWithFixes};
 use crate::ui::appearance;
 use crate::ui::dialog::{Dialog, DialogRequest};
-use crate::ui::field::{TextAreaField, TextField, hidden};
+use crate::ui::field::{Checkbox, TextAreaField, TextField, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::raw_text::TextArea;
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
-use evidence::display::format_count;
-use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::rules::action_status::describe_pending_actions;
-use ledger::rules::length::Length;
-use ledger::rules::resolution::encode_period;
-use ledger::rules::summary::draft_closing_impact;
+use ledger::rules::summary::{draft_closing_impact, find_kept_status};
+use ledger::text::one_line;
 use leptos::prelude::*;
 use views::item_title::describe_stale_summary;
-use views::resolution::{
-    FixChoice, PeriodChoice, list_fix_choices, list_period_choices, prefers_episodes,
-};
+use views::resolution::{FixChoice, list_fix_choices};
 
 pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
     let state = request.state;
@@ -33,16 +28,13 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
     let unconfirmed = state.list_lanes().find_unconfirmed().map(|found| {
         notice(Tone::Warning, format!("The alerts have cleared, but {}.", found.doubt.describe()))
     });
-    let cleared =
-        state.next_step().map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
     // Whoever stands in for the coordinator may resolve the incident, but may not write its impact.
     let impact = request.page.can_decide().then(|| render_impact(state));
-    let (cause, fixes, periods) =
-        (cause::render(request), render_fixes(state), render_periods(state));
-    let summary = summary::render(state);
+    let (cause, fixes, times) = (cause::render(request), render_fixes(state), render_times(state));
+    let (kept_status, replaced) = (offer_status(state), describe_replaced_texts(state));
     let fields = view! {
         {firing} {unconfirmed} {pending} {hidden("ending[opens_report]", true)}
-        {cause} {fixes} {impact} {summary} {periods}
+        {cause} {fixes} {impact} {times}
         <details class="more-options">
             <summary>"More options"</summary>
             <div class="stack">
@@ -52,10 +44,11 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
                     hint="Only if the answers above do not say it. It becomes the status, and starts the report."
                     rows=2
                 />
+                {kept_status}
                 <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
             </div>
         </details>
-        {cleared}
+        {replaced.map(|text| view! { <p class="meta">{text}</p> })}
     };
     let action = Submission::to::<ResolveWithFixes>();
     let dialog = form("Resolve incident", "Resolve and open the report", action, fields.into_any());
@@ -63,9 +56,25 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
 }
 
 pub(super) fn name_fixes(state: &State) -> Dialog {
-    let questions = (render_fixes(state), render_periods(state)).into_any();
-    let dialog = form("Actions and periods", "Save", Submission::to::<NameFixes>(), questions);
+    let dialog = form("Name the fix", "Save", Submission::to::<NameFixes>(), render_fixes(state));
     Dialog { class: "dialog resolution", ..dialog }
+}
+
+/// A status usually describes an incident that is going on, so it is never the summary by default.
+fn offer_status(state: &State) -> Option<AnyView> {
+    let status = find_kept_status(state)?;
+    let (time, text) = (status.stamp.at.short(), one_line(&status.text, usize::MAX));
+    let label = format!("Use the status of {time} UTC as the summary: “{text}”");
+    Some(view! { <Checkbox name="ending[keeps_status]" label/> }.into_any())
+}
+
+fn describe_replaced_texts(state: &State) -> Option<&'static str> {
+    match (find_kept_status(state), state.next_step()) {
+        (Some(_), Some(_)) => Some("Resolving replaces the status, and clears the next step."),
+        (Some(_), None) => Some("Resolving replaces the status."),
+        (None, Some(_)) => Some("Resolving clears the next step."),
+        (None, None) => None,
+    }
 }
 
 fn render_impact(state: &State) -> AnyView {
@@ -162,71 +171,6 @@ fn render_fix(state: &State, choice: FixChoice) -> AnyView {
                 <summary>"Reword for the report"</summary>
                 <TextArea text={wording} {..} class="input" name=name rows="2" aria-label=label/>
             </details>
-        </div>
-    }
-    .into_any()
-}
-
-fn render_periods(state: &State) -> Option<AnyView> {
-    let initial = list_period_choices(state);
-    let axis = Window { start: initial.first()?.period.start, end: initial.last()?.period.end };
-    let choices = RwSignal::new(initial.clone());
-    let strip = (initial.len() > 1).then(|| render_strip(choices, axis));
-    let rows = initial.into_iter().map(|choice| render_period(choice, choices)).collect_view();
-    let checked = prefers_episodes(state);
-    let question = view! {
-        <fieldset class="field">
-            <legend class="sr-only">"Periods of impact"</legend>
-            <div class="resolve-choices">
-                <label class="choice">
-                    <input type="checkbox" name="answers[records_periods]" value="true" checked=checked/>
-                    <b class="grow">"Record the episodes as periods of impact"</b>
-                    " " <span>{move || describe_total(&choices.read())}</span>
-                </label>
-                {strip}
-                <details><summary>"Choose episodes"</summary> {rows}</details>
-            </div>
-        </fieldset>
-    };
-    Some(question.into_any())
-}
-
-fn describe_total(choices: &[PeriodChoice]) -> String {
-    let selected = || choices.iter().filter(|choice| choice.is_selected);
-    let length = Length::of_episodes(selected().map(|choice| choice.period));
-    format!("{} in {}", length.format(), format_count(selected().count(), "episode"))
-}
-
-fn render_period(choice: PeriodChoice, choices: RwSignal<Vec<PeriodChoice>>) -> AnyView {
-    let PeriodChoice { period, is_selected, .. } = choice;
-    let toggle = move |event: leptos::ev::Event| {
-        if let Some(own) = choices.write().iter_mut().find(|other| other.period == period) {
-            own.is_selected = event_target_checked(&event);
-        }
-    };
-    let (value, length) = (encode_period(period), Length::of_episodes([period]).format());
-    view! {
-        <label class="choice">
-            <input type="checkbox" name="answers[periods][]" value=value checked=is_selected on:change=toggle/>
-            <span class="grow">{period.text()}</span> " " <span class="meta">{length}</span>
-        </label>
-    }
-    .into_any()
-}
-
-/// Screen readers skip it, since the list beneath it has the same times.
-fn render_strip(choices: RwSignal<Vec<PeriodChoice>>, axis: Window) -> AnyView {
-    let place =
-        move |at: Micros| 100.0 * (at.0 - axis.start.0) as f64 / (axis.end.0 - axis.start.0) as f64;
-    let render_bar = move |PeriodChoice { period, is_selected, .. }| {
-        let kind = if is_selected { "cleared" } else { "aside" };
-        let style = format!("--from:{:.2}%;--to:{:.2}%", place(period.start), place(period.end));
-        view! { <span data-episode=kind style=style></span> }
-    };
-    view! {
-        <div class="episode-strip" aria-hidden="true">
-            <span class="rule-track">{move || choices.get().into_iter().map(render_bar).collect_view()}</span>
-            <div class="rule-times meta"><span>{axis.start.short()}</span> <span>{axis.end.short()}</span></div>
         </div>
     }
     .into_any()

@@ -119,8 +119,7 @@ impl Chain {
     }
 }
 
-/// The bundle of an open incident omits the content of ratings, so that nobody can read them before
-/// giving their own.
+/// Up to 0.8.0, the bundle of an open incident omitted the content of ratings.
 fn is_withheld_rating(record: &Record) -> bool {
     record.kind == "evidence.rated" && record.body.is_none()
 }

@@ -1,6 +1,4 @@
-//! Folds events into the present state ([`apply`]), a past state ([`history`]), or the [`ratings`]
-//! that are kept outside the state.
+//! Folds events into the present state ([`apply`]) or a past state ([`history`]).
 
 pub mod apply;
 pub mod history;
-pub mod ratings;

@@ -2,9 +2,9 @@
 
 use crate::item_title::quote_title;
 use ledger::id::{FindingId, HypothesisId};
-use ledger::model::state::State;
+use ledger::model::state::{Hypothesis, State};
 use ledger::rules::steps::rows::list_shown_steps;
-use ledger::rules::{self, list_links};
+use ledger::rules::{self, HypothesisState, list_links};
 use ledger::text::{headline, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -25,7 +25,7 @@ pub struct OtherFinding {
 
 impl OtherFinding {
     /// Whether it stands and has no meaning yet.
-    pub fn is_unused(&self) -> bool {
+    pub(crate) fn is_unused(&self) -> bool {
         !self.is_retracted && self.uses.is_empty()
     }
 }
@@ -123,4 +123,23 @@ pub fn list_other_findings(state: &State) -> Vec<OtherFinding> {
             uses: list_uses(state, finding.id),
         })
         .collect()
+}
+
+/// The findings that stand and have no meaning yet, oldest first.
+pub fn list_unused_findings(state: &State) -> Vec<OtherFinding> {
+    list_other_findings(state).into_iter().rev().filter(OtherFinding::is_unused).collect()
+}
+
+/// Whether the hypothesis is open, and only the lack of support keeps it from being marked as a root cause.
+pub fn lacks_support(state: &State, hypothesis: &Hypothesis) -> bool {
+    match rules::state_of(state, hypothesis) {
+        HypothesisState::Surviving(_) | HypothesisState::Contradicted => false,
+        HypothesisState::Hunch => {
+            rules::find_dismissal(state, hypothesis).is_none() && hypothesis.contribution.is_none()
+        }
+        _ => {
+            rules::is_candidate(state, hypothesis)
+                && rules::root_causes(state).iter().all(|cause| cause.id != hypothesis.id)
+        }
+    }
 }

@@ -2,7 +2,8 @@
 
 use crate::hypothesis_standing::Standing;
 use crate::item_title::name_items;
-use ledger::id::{FindingId, HypothesisId, QuestionId};
+use ledger::id::{EvidenceId, FindingId, HypothesisId, QuestionId};
+use ledger::model::event::Rating;
 use ledger::model::state::{Hypothesis, Refuter, State};
 use ledger::rules::steps::Step;
 use ledger::rules::{self, CausalRole, FindingLink, TestResult};
@@ -36,6 +37,15 @@ pub struct HypothesisReview {
     /// The hypotheses that were merged directly into this one.
     #[serde(default)]
     pub absorbed: Vec<HypothesisId>,
+    pub ratings: Vec<RatedEvidence>,
+}
+
+/// How well people found a piece of evidence to fit the hypothesis.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RatedEvidence {
+    pub evidence: EvidenceId,
+    /// Such as `2 very inconsistent, 1 neutral`.
+    pub tally: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,12 +101,38 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
         steps: steps.iter().map(|step| describe_step(state, step)).collect(),
         absorbed_by: state.absorbed_by(hypothesis.id),
         absorbed: state.list_absorbed(hypothesis.id),
+        ratings: list_ratings(hypothesis),
         role,
         contribution: role.and(contribution).map(|text| Prose(text.to_owned())),
         caveat: objections.map(|text| name_items(state, &text)).or_else(|| {
             (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.describe())
         }),
         tests: hypothesis.refuters.iter().map(review_test).collect(),
+    }
+}
+
+fn list_ratings(hypothesis: &Hypothesis) -> Vec<RatedEvidence> {
+    let mut ratings = Vec::new();
+    for (&evidence, given) in &hypothesis.rated {
+        let mut counts = BTreeMap::<Rating, usize>::new();
+        for &rating in given.values() {
+            *counts.entry(rating).or_default() += 1;
+        }
+        let describe = |(rating, count)| format!("{count} {}", name_rating(rating));
+        let tally = counts.into_iter().map(describe).collect::<Vec<_>>().join(", ");
+        ratings.push(RatedEvidence { evidence, tally });
+    }
+    ratings
+}
+
+fn name_rating(rating: Rating) -> &'static str {
+    match rating {
+        Rating::VeryInconsistent => "very inconsistent",
+        Rating::Inconsistent => "inconsistent",
+        Rating::Neutral => "neutral",
+        Rating::Consistent => "consistent",
+        Rating::VeryConsistent => "very consistent",
+        Rating::NotApplicable => "not applicable",
     }
 }
 

@@ -30,7 +30,6 @@ pub mod incident_row;
 pub mod investigation;
 pub mod item;
 pub mod item_title;
-pub mod matrix;
 pub mod note;
 pub mod note_feed;
 pub mod overview;

@@ -1,21 +1,13 @@
-//! The choices that resolving an incident offers. [`ledger::rules::resolution`] reads the answers.
+//! The fixes that resolving an incident offers. [`ledger::rules::resolution`] reads the answers.
 
 use evidence::display::format_duration;
-use evidence::time::{Micros, Window};
+use evidence::time::Micros;
 use ledger::id::ActionId;
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::{ActionStatus, group_close_actions, judge_action};
 use ledger::rules::episodes::Quiet;
-use ledger::rules::impact::{list_onsets, list_recoveries};
-use ledger::rules::{
-    find_key_times, has_lost_hypothesis, incident_start, list_done_actions, list_fixes,
-};
+use ledger::rules::{has_lost_hypothesis, list_done_actions, list_fixes};
 use ledger::text::headline;
-
-/// An onset and an episode that begin within two slow scrapes of each other date the same event.
-const SAME_START_SECS: u64 = 120;
-/// Only a trigger ties an episode to an incident that began more than a day after it.
-const MAX_EARLIER_SECS: i64 = 86_400;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FixChoice {
@@ -29,12 +21,6 @@ pub struct FixChoice {
     pub is_selected: bool,
     /// The first of the actions from which it cannot be told apart, which may be itself.
     pub group: ActionId,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PeriodChoice {
-    pub period: Window,
-    pub is_selected: bool,
 }
 
 /// The actions that are done, newest first.
@@ -79,47 +65,4 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
     }
     choices.reverse();
     choices
-}
-
-/// The periods that were chosen, and the other episodes, oldest first. Until a person has chosen, all
-/// are selected but those that had ended before the trigger, or without one, long before the incident.
-pub fn list_period_choices(state: &State) -> Vec<PeriodChoice> {
-    let (chosen, trigger) = (state.list_chosen_periods(), find_key_times(state).trigger);
-    let earliest = trigger.unwrap_or_else(|| incident_start(state).plus_secs(-MAX_EARLIER_SECS));
-    let mut choices: Vec<_> =
-        chosen.iter().map(|&period| PeriodChoice { period, is_selected: true }).collect();
-    for period in list_ended_episodes(state).unwrap_or_default() {
-        if chosen.iter().all(|other| other.end <= period.start || period.end <= other.start) {
-            let is_selected = chosen.is_empty() && earliest < period.end;
-            choices.push(PeriodChoice { period, is_selected });
-        }
-    }
-    choices.sort_by_key(|choice| choice.period.start);
-    choices
-}
-
-/// Whether the episodes are the default. Times that a person has entered are better, and notifications
-/// alone lag behind the impact.
-pub fn prefers_episodes(state: &State) -> bool {
-    let is_entered = state.qualify_onset().is_none() || !list_recoveries(state).is_empty();
-    !state.list_chosen_periods().is_empty()
-        || !is_entered && state.list_lanes().find_known_end().is_some()
-}
-
-/// `None` while one goes on, since recording only the others would end the impact.
-fn list_ended_episodes(state: &State) -> Option<Vec<Window>> {
-    let onsets = list_onsets(state);
-    let mut periods: Vec<Window> = Vec::new();
-    let lanes = state.list_lanes();
-    for episode in lanes.list_episodes() {
-        let end = state.date_recovery(&lanes, episode.find_recovery()?);
-        let free = periods.last().map(|last| last.end).unwrap_or_default()..end;
-        let is_same = |at: &Micros| {
-            free.contains(at) && at.secs().abs_diff(episode.began.secs()) <= SAME_START_SECS
-        };
-        let onset = onsets.iter().map(|onset| onset.at).find(is_same);
-        let start = onset.unwrap_or(episode.began).max(free.start);
-        periods.extend((start.secs() < end.secs()).then_some(Window { start, end }));
-    }
-    Some(periods)
 }

@@ -68,16 +68,6 @@ code-review by demo-code-review
     any of them takes that lock.
     ruled-out We cannot restore the old behaviour, because it missed completions (KAFKA-8334).
 
-2026-09-10T18:03:40Z rate H-1 on E-25 rating very_inconsistent
-
-2026-09-10T18:03:43Z rate H-1 on E-69 rating inconsistent
-
-2026-09-10T18:03:46Z rate H-4 on E-61 rating very_consistent
-
-2026-09-10T18:03:49Z rate H-4 on E-69 rating very_consistent
-
-2026-09-10T18:03:52Z rate H-5 on E-25 rating very_consistent
-
 2026-09-10T18:08:00Z mark-seen Q-26
 
 2026-09-11T09:16:59Z paste E-117

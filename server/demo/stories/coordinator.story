@@ -458,62 +458,6 @@ coordinator by demo-coordinator
 
 2026-09-10T17:59:00Z due 2026-09-11T09:30:00Z
 
-2026-09-10T18:02:00Z rate H-1 on E-91 rating very_inconsistent
-
-2026-09-10T18:02:03Z rate H-1 on E-55 rating very_inconsistent
-
-2026-09-10T18:02:06Z rate H-1 on E-61 rating very_inconsistent
-
-2026-09-10T18:02:09Z rate H-1 on E-25 rating very_inconsistent
-
-2026-09-10T18:02:12Z rate H-1 on E-69 rating inconsistent
-
-2026-09-10T18:02:15Z rate H-1 on E-72 rating not_applicable
-
-2026-09-10T18:02:18Z rate H-1 on E-5 rating inconsistent
-
-2026-09-10T18:02:21Z rate H-2 on E-91 rating very_inconsistent
-
-2026-09-10T18:02:24Z rate H-2 on E-55 rating inconsistent
-
-2026-09-10T18:02:27Z rate H-2 on E-61 rating inconsistent
-
-2026-09-10T18:02:30Z rate H-2 on E-25 rating not_applicable
-
-2026-09-10T18:02:33Z rate H-2 on E-69 rating not_applicable
-
-2026-09-10T18:02:36Z rate H-2 on E-72 rating very_inconsistent
-
-2026-09-10T18:02:39Z rate H-2 on E-5 rating not_applicable
-
-2026-09-10T18:02:42Z rate H-4 on E-91 rating very_consistent
-
-2026-09-10T18:02:45Z rate H-4 on E-55 rating very_consistent
-
-2026-09-10T18:02:48Z rate H-4 on E-61 rating very_consistent
-
-2026-09-10T18:02:51Z rate H-4 on E-25 rating not_applicable
-
-2026-09-10T18:02:54Z rate H-4 on E-69 rating very_consistent
-
-2026-09-10T18:02:57Z rate H-4 on E-72 rating consistent
-
-2026-09-10T18:03:00Z rate H-4 on E-5 rating consistent
-
-2026-09-10T18:03:03Z rate H-5 on E-91 rating consistent
-
-2026-09-10T18:03:06Z rate H-5 on E-55 rating not_applicable
-
-2026-09-10T18:03:09Z rate H-5 on E-61 rating not_applicable
-
-2026-09-10T18:03:12Z rate H-5 on E-25 rating consistent
-
-2026-09-10T18:03:15Z rate H-5 on E-69 rating not_applicable
-
-2026-09-10T18:03:18Z rate H-5 on E-72 rating not_applicable
-
-2026-09-10T18:03:21Z rate H-5 on E-5 rating consistent
-
 2026-09-10T18:04:00Z question Q-25 to code-review component publisher
     Where should dead letters go?
 

@@ -551,30 +551,6 @@ metrics queries prometheus-main by demo-metrics
     Two readings of p99 latency for 17:43 disagree. The chart has 344 ms, but Ops reported at least
     354 ms.
 
-2026-09-10T17:58:10Z rate H-1 on E-91 rating very_inconsistent
-
-2026-09-10T17:58:13Z rate H-1 on E-55 rating very_inconsistent
-
-2026-09-10T17:58:16Z rate H-1 on E-61 rating inconsistent
-
-2026-09-10T17:58:19Z rate H-2 on E-91 rating very_inconsistent
-
-2026-09-10T17:58:22Z rate H-2 on E-55 rating inconsistent
-
-2026-09-10T17:58:25Z rate H-2 on E-61 rating inconsistent
-
-2026-09-10T17:58:28Z rate H-4 on E-91 rating very_consistent
-
-2026-09-10T17:58:31Z rate H-4 on E-55 rating very_consistent
-
-2026-09-10T17:58:34Z rate H-4 on E-61 rating very_consistent
-
-2026-09-10T17:58:37Z rate H-4 on E-5 rating inconsistent
-
-2026-09-10T17:58:40Z rate H-5 on E-91 rating consistent
-
-2026-09-10T17:58:43Z rate H-5 on E-5 rating neutral
-
 2026-09-11T08:30:00Z mark-seen Q-27
 
 2026-09-11T09:02:00Z run E-105 for Q-27

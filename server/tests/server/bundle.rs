@@ -51,9 +51,9 @@ impl Fixture {
         fixture
     }
 
-    async fn export(&self, open: bool) -> Bundle {
+    async fn export(&self) -> Bundle {
         let ledger = self.store.find_ledger(&slug()).await.unwrap().unwrap();
-        bundle(&self.store, &self.blobs, &ledger, &slug(), open).await.unwrap()
+        bundle(&self.store, &self.blobs, &ledger, &slug()).await.unwrap()
     }
 
     async fn state(&self, slug: &Slug) -> State {
@@ -69,7 +69,7 @@ fn slug() -> Slug {
 #[tokio::test]
 async fn an_imported_incident_has_the_same_state_the_same_hashes_and_the_same_post_mortem() {
     let (origin, target) = (Fixture::with_demo().await, Fixture::new().await);
-    let exported = origin.export(false).await;
+    let exported = origin.export().await;
     let read: Bundle = serde_json::from_str(&serde_json::to_string(&exported).unwrap()).unwrap();
     assert_eq!(find_problems(&read), Vec::<String>::new());
     let events = import(&target.store, &target.blobs, &read, &slug(), NOW).await.unwrap();
@@ -77,13 +77,13 @@ async fn an_imported_incident_has_the_same_state_the_same_hashes_and_the_same_po
     let (before, after) = (origin.state(&slug()).await, target.state(&slug()).await);
     assert_eq!(before, after);
     assert_eq!(post_mortem(&before), post_mortem(&after));
-    assert_eq!(target.export(false).await, exported);
+    assert_eq!(target.export().await, exported);
 }
 
 #[tokio::test]
 async fn import_is_idempotent_and_rejects_records_of_another_ledger() {
     let (origin, target) = (Fixture::with_demo().await, Fixture::new().await);
-    let exported = origin.export(false).await;
+    let exported = origin.export().await;
     import(&target.store, &target.blobs, &exported, &slug(), NOW).await.unwrap();
     assert_eq!(import(&target.store, &target.blobs, &exported, &slug(), NOW).await.unwrap(), 0);
     let other = Bundle { ledger: "another".into(), ..exported.clone() };
@@ -97,7 +97,7 @@ async fn import_is_idempotent_and_rejects_records_of_another_ledger() {
 #[tokio::test]
 async fn a_refused_import_saves_nothing() {
     let (origin, target) = (Fixture::with_demo().await, Fixture::new().await);
-    let exported = origin.export(false).await;
+    let exported = origin.export().await;
     let mut incomplete = exported.clone();
     incomplete.bodies.pop();
     let refused = import(&target.store, &target.blobs, &incomplete, &slug(), NOW).await;
@@ -110,20 +110,8 @@ async fn a_refused_import_saves_nothing() {
 }
 
 #[tokio::test]
-async fn an_open_incident_exports_without_ratings_and_still_verifies() {
-    let exported = Fixture::with_demo().await.export(true).await;
-    let ratings: Vec<_> =
-        exported.records.iter().filter(|record| record.kind == "evidence.rated").collect();
-    assert!(
-        !ratings.is_empty()
-            && ratings.iter().all(|record| record.body.is_none() && record.nonce.is_none())
-    );
-    assert_eq!(find_problems(&exported), Vec::<String>::new());
-}
-
-#[tokio::test]
 async fn a_flipped_byte_is_found_and_named_wherever_it_is() {
-    let exported = Fixture::with_demo().await.export(false).await;
+    let exported = Fixture::with_demo().await.export().await;
     let problems_after = |corrupt: &dyn Fn(&mut Bundle)| {
         let mut copy = exported.clone();
         corrupt(&mut copy);

@@ -112,9 +112,9 @@ async function investigate(page, act) {
   await submit("Measure");
 
   await open("Hypotheses");
-  await act(main.locator(".menu-anchor[aria-label='More tools'] summary"), "click");
-  await follow("State the cause", main.locator(".menu-anchor[aria-label='More tools']"));
-  await act(dialog(page).getByLabel("What caused it?"), "fill", CONCLUSION);
+  await act(main.getByRole("textbox", { name: "New hypothesis" }), "fill", CONCLUSION);
+  await press("Add hypothesis");
+  await follow("Mark as root cause");
   await submit("Mark as root cause");
   await follow("Write steps");
   for (const [index, [role, finding]] of Object.entries({ cause, trigger, effect, impact }).entries()) {

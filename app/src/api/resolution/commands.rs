@@ -1,20 +1,17 @@
 //! Turns the answers of the dialog that resolves an incident into one write.
 
-use super::{
-    Answers, Ending, KEEP_STATUS, OWN_CAUSE, REPLACE_STATUS, UNKNOWN_CAUSE, UNKNOWN_CAUSE_TEXT,
-    UNSUPPORTED_CAUSE,
-};
+use super::{Answers, Ending, OWN_CAUSE, UNKNOWN_CAUSE};
 use crate::api::actions::forms::find_alert_effect;
 use crate::api::request::{execute, invalid, parse_event_time, parse_id, request_context};
-use evidence::time::{Micros, TimeContext, Window};
+use crate::api::root_cause::conclusion::{Conclusion, is_same_text};
+use evidence::time::{Micros, TimeContext};
 use ledger::id::{ActionId, AnyId, CommandId, HypothesisId, Slug};
 use ledger::model::command::{
-    ActionCommand, Command, CommandResult, HypothesisChange, HypothesisCommand, IncidentCommand,
-    ItemCommand, NoteCommand, ReportField, ResolutionCommand,
+    ActionCommand, Command, CommandResult, IncidentCommand, ItemCommand, NoteCommand, ReportField,
+    ResolutionCommand,
 };
 use ledger::model::state::{Action, State};
-use ledger::rules::resolution::parse_period;
-use ledger::rules::summary::{SummaryTexts, find_kept_status, quote_item};
+use ledger::rules::summary::{UNKNOWN_CAUSE_TEXT, find_kept_status};
 use service_types::error::ApiError;
 use services::actions::{MeasurementSteps, cite_hypothesis};
 use services::batch::Batch;
@@ -64,13 +61,10 @@ impl Answers {
         self.list_recorded_fixes(state).into_iter().filter_map(reword).collect()
     }
 
-    /// Oldest first. The ledger refuses the IDs that this leaves out.
+    /// The ledger refuses the IDs that this leaves out.
     fn list_recorded_fixes<'a>(&self, state: &'a State) -> Vec<&'a Action> {
         let ids = self.fixes.iter().filter_map(|id| id.parse::<ActionId>().ok());
-        let mut fixes: Vec<&Action> =
-            ids.filter_map(|id| state.actions.get(&id)).map(AsRef::as_ref).collect();
-        fixes.sort_by_key(|fix| fix.done.as_ref().map(|done| done.at));
-        fixes
+        ids.filter_map(|id| state.actions.get(&id)).map(AsRef::as_ref).collect()
     }
 
     fn read_wording<'a>(&'a self, fix: &'a Action) -> &'a str {
@@ -78,29 +72,17 @@ impl Answers {
         typed.filter(|text| !text.trim().is_empty()).unwrap_or(&fix.text)
     }
 
-    fn quote_fixes(&self, state: &State) -> Vec<String> {
-        let recorded = self.list_recorded_fixes(state).into_iter();
-        let new_fix = Some(self.new_fix.clone()).filter(|text| !text.trim().is_empty());
-        recorded.map(|fix| quote_item(self.read_wording(fix), fix.id)).chain(new_fix).collect()
-    }
-
     /// The result makes a batch of the commands that it is given, then `last`, and then these answers.
     /// An action that those first commands record is one of the fixes.
     pub(super) fn plan_batch(
         &self,
-        mut last: Vec<Command>,
+        last: Vec<Command>,
     ) -> Result<impl FnOnce(Vec<Command>) -> Batch + Send + use<>, ApiError> {
-        let Some(periods) = self.read_periods() else {
-            return Err(invalid("record the impact", "the periods of impact are not valid"));
-        };
         let Ok(fixes) =
             self.fixes.iter().map(|id| id.parse()).collect::<Result<Vec<ActionId>, _>>()
         else {
             return Err(invalid("name the fixes", "only an action can be a fix"));
         };
-        last.push(Command::Incident(IncidentCommand::Resolution(
-            ResolutionCommand::ChoosePeriods(periods),
-        )));
         let (lists_actions, has_new_fix) = (self.lists_actions, !self.new_fix.trim().is_empty());
         let finish = move |created: &[AnyId]| -> Vec<Command> {
             let named: Vec<_> = fixes.iter().copied().chain(find_action(created)).collect();
@@ -117,45 +99,29 @@ impl Answers {
             }
         })
     }
-
-    fn read_periods(&self) -> Option<Vec<Window>> {
-        let chosen = self.periods.iter().filter(|_| self.records_periods);
-        chosen.flat_map(|field| field.split_whitespace()).map(parse_period).collect()
-    }
 }
 
 impl Ending {
-    /// A text that is already on record is not saved again, so that it keeps its author.
+    /// A hypothesis without support cannot be marked, so its sentence is saved as the person's own words.
     pub(super) fn list_cause_commands(&self, state: &State) -> Result<Vec<Command>, ApiError> {
         let mut commands = Vec::new();
         for cause in self.causes.iter().filter(|cause| *cause != UNKNOWN_CAUSE) {
-            if let Some(text) = self.find_own_words(cause) {
-                commands.extend(write_own_cause(state, text)?);
-            } else if let Some(id) = parse_id::<HypothesisId>(cause)? {
-                let text = self.read_conclusion(cause);
-                let concluded = state.find_conclusion(id).and(state.hypotheses.get(&id));
-                if concluded.is_none_or(|concluded| !is_same_text(&concluded.text, text)) {
-                    let text = text.to_owned();
-                    commands.push(Command::Hypothesis(HypothesisCommand::Change(
-                        id,
-                        HypothesisChange::Conclude { text },
-                    )));
+            if cause == OWN_CAUSE {
+                commands.extend(write_own_cause(state, &self.own_cause)?);
+            } else if let Some(hypothesis) = parse_id(cause)? {
+                let conclusion = Conclusion {
+                    hypothesis,
+                    text: self.conclusions.get(cause).map_or("", String::as_str),
+                    findings: self.findings.get(cause).map(Vec::as_slice).unwrap_or_default(),
+                };
+                if conclusion.is_unsupported(state) {
+                    commands.extend(write_own_cause(state, conclusion.text)?);
+                } else {
+                    commands.extend(conclusion.list_commands(state, None)?);
                 }
             }
         }
         Ok(commands)
-    }
-
-    fn read_conclusion(&self, hypothesis: &str) -> &str {
-        self.conclusions.get(hypothesis).map_or("", String::as_str)
-    }
-
-    /// The text of a choice that marks no hypothesis.
-    fn find_own_words(&self, cause: &str) -> Option<&str> {
-        match cause {
-            OWN_CAUSE => Some(&self.own_cause),
-            _ => Some(self.read_conclusion(cause.strip_prefix(UNSUPPORTED_CAUSE)?)),
-        }
     }
 
     /// Saving an unchanged impact would give it a new author, and clear the warning that it is stale.
@@ -165,48 +131,15 @@ impl Ending {
         is_new.then(|| Command::Note(NoteCommand::WriteImpact { text: self.impact.clone() }))
     }
 
-    /// A blank result leaves a status in somebody's own words as it is.
-    pub(super) fn complete_summary(
-        &self,
-        state: &State,
-        summary: String,
-        answers: &Answers,
-    ) -> Result<String, ApiError> {
+    /// With a blank result, the status quotes the cause and the report has no summary.
+    pub(super) fn complete_summary(&self, state: &State, typed: String) -> String {
         let is_unknown = self.causes.iter().any(|cause| cause == UNKNOWN_CAUSE);
-        Ok(match self.status.as_str() {
-            _ if !summary.trim().is_empty() => summary,
-            REPLACE_STATUS => self.draft_summary(state, answers)?,
-            // Without a cause the ledger needs a summary, and the person has chosen this one.
-            KEEP_STATUS if is_unknown => find_kept_status(state)
-                .map_or_else(|| UNKNOWN_CAUSE_TEXT.to_owned(), |status| status.text.clone()),
+        match find_kept_status(state) {
+            _ if !typed.trim().is_empty() => typed,
+            Some(status) if self.keeps_status => status.text.clone(),
             _ if is_unknown => UNKNOWN_CAUSE_TEXT.to_owned(),
-            _ => summary,
-        })
-    }
-
-    /// Uses the answers of the form, which the state does not have yet.
-    fn draft_summary(&self, state: &State, answers: &Answers) -> Result<String, ApiError> {
-        let mut texts = SummaryTexts::of(state);
-        if !self.causes.is_empty() {
-            let causes = self.causes.iter().map(|cause| self.quote_cause(cause));
-            texts.causes = causes.collect::<Result<_, _>>()?;
+            _ => typed,
         }
-        if !self.impact.trim().is_empty() {
-            texts.impact.clone_from(&self.impact);
-        }
-        texts.fixes = answers.quote_fixes(state);
-        Ok(texts.join())
-    }
-
-    fn quote_cause(&self, cause: &str) -> Result<String, ApiError> {
-        if cause == UNKNOWN_CAUSE {
-            return Ok(UNKNOWN_CAUSE_TEXT.to_owned());
-        }
-        if let Some(text) = self.find_own_words(cause) {
-            return Ok(text.to_owned());
-        }
-        let id = parse_id::<HypothesisId>(cause)?;
-        Ok(id.map(|id| quote_item(self.read_conclusion(cause), id)).unwrap_or_default())
     }
 
     pub(super) fn find_only_hypothesis(&self) -> Option<HypothesisId> {
@@ -228,11 +161,6 @@ fn write_own_cause(state: &State, text: &str) -> Result<Option<Command>, ApiErro
     let written = state.report_text(ReportField::RootCause).unwrap_or_default();
     let is_new = !is_same_text(written, text);
     Ok(is_new.then(|| ReportField::RootCause.to_command(text)))
-}
-
-/// A form without scripts sends its line breaks as CRLF.
-fn is_same_text(recorded: &str, sent: &str) -> bool {
-    recorded.trim().lines().eq(sent.trim().lines())
 }
 
 fn find_action(created: &[AnyId]) -> Option<ActionId> {

@@ -8,15 +8,12 @@ use crate::api::steps::load_steps;
 use crate::features::findings::conflicts::render_conflicts;
 use crate::features::findings::contradictions::ContradictionList;
 use crate::features::findings::retractions::RetractionTable;
-use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::Predictions;
 use crate::features::hypotheses::related::Related;
-use crate::features::hypotheses::state_cause;
 use crate::features::hypotheses::table::summarize;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::as_of::fetched_time;
-use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{For, Show, resource};
@@ -31,13 +28,11 @@ use views::finding_uses::OtherFinding;
 use views::hypothesis_board::{HypothesisBoard, hypothesis_board};
 use views::hypothesis_review::{HypothesisReviews, review_hypotheses};
 use views::hypothesis_table::{HypothesisTable, hypothesis_table};
-use views::matrix::Matrix;
 use views::steps::StepsView;
 
 #[derive(Clone, Serialize, Deserialize)]
 struct Loaded {
     board: HypothesisBoard,
-    matrix: Matrix,
     reviews: HypothesisReviews,
     table: HypothesisTable,
     /// Those of the hypothesis that the URL names.
@@ -54,7 +49,7 @@ pub fn HypothesesPage() -> impl IntoView {
             let at = fetched_time(query);
             async move {
                 let Page { frame, view } = read_reviewed_board(slug.clone(), at).await?;
-                let (board, matrix, reviews) = view;
+                let (board, reviews) = view;
                 let table = load_hypothesis_table(slug.clone(), at).await?;
                 let steps = if requested.is_empty() {
                     None
@@ -62,7 +57,7 @@ pub fn HypothesesPage() -> impl IntoView {
                     load_steps(slug.clone(), requested, at).await?
                 };
                 let others = load_other_findings(slug, at).await?;
-                let view = Loaded { board, matrix, reviews, table, steps, others };
+                let view = Loaded { board, reviews, table, steps, others };
                 Ok::<Page<Loaded>, ApiError>(Page { frame, view })
             }
         },
@@ -71,10 +66,7 @@ pub fn HypothesesPage() -> impl IntoView {
 }
 
 fn render(context: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { board, matrix, reviews, table, steps, others } = loaded;
-    let has_findings = live_view(others.iter().any(OtherFinding::is_unused), |live| {
-        Some(!state_cause::list_unused_findings(&live.state).is_empty())
-    });
+    let Loaded { board, reviews, table, steps, others } = loaded;
     let me = context.me();
     let board = live_view(board, move |live| Some(hypothesis_board(&live.state, &live.names, &me)));
     let me = context.me();
@@ -91,16 +83,13 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
     let selected = Memo::new(move |_| View::parse(&query.read()));
     let render_view = move |shown: Option<View>| {
         untrack(|| match (shown, steps.clone()) {
-            (Some(shown), _) => render_list(shown, board, &matrix),
+            (Some(shown), _) => render_list(shown, board),
             (None, Some(steps)) => render_steps(context, steps, cards, reviews),
             (None, None) => board.render_table(others.clone()),
         })
     };
     let shows_table = move || !has_steps && selected.read().is_none();
     let back = move || view! { <a href=context.path("hypotheses")>"Show the table"</a> };
-    // Someone who has findings but no hypothesis often knows the cause already.
-    let offers_conclusion =
-        move || context.can_write() && has_findings.get() && cards.read().is_empty();
     view! {
         <main id="main" class="page stack" tabindex="-1">
             <header class="page-header">
@@ -110,10 +99,7 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
                 </Show>
                 <div class="cluster push">
                     <a class="button" href=context.path("playbooks")>"Playbook checks"</a>
-                    <Show when=offers_conclusion>
-                        {dialog_button(state_cause::TITLE, "button", state_cause::DIALOG, &[])}
-                    </Show>
-                    {render_menu(context, has_findings)}
+                    {render_menu(context)}
                 </div>
             </header>
             {render_conflicts()}
@@ -123,7 +109,7 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
     .into_any()
 }
 
-fn render_menu(context: PageContext, has_findings: Memo<bool>) -> AnyView {
+fn render_menu(context: PageContext) -> AnyView {
     let search = use_location().search;
     let render = move || {
         let mut items = list_menu_views(context, &search.read());
@@ -131,20 +117,15 @@ fn render_menu(context: PageContext, has_findings: Memo<bool>) -> AnyView {
             let item = |text: &str, name: &str| MenuItem::dialog(text, name, &[]);
             items.push(item("Ask a question", "ask"));
             items.push(item("Test an expected result", "new-prediction"));
-            items.extend(has_findings.get().then(|| item(state_cause::TITLE, state_cause::DIALOG)));
         }
         menu("More tools", items)
     };
     render.into_any()
 }
 
-fn render_list(shown: View, board: Board, matrix: &Matrix) -> AnyView {
-    let Board { context, page, cards, reviews, .. } = board;
+fn render_list(shown: View, board: Board) -> AnyView {
+    let page = board.page;
     let content = match shown {
-        View::Matrix => {
-            let initial = matrix.clone();
-            view! { <EvidenceMatrix context cards reviews initial/> }.into_any()
-        }
         View::Predictions => view! { <Predictions page/> }.into_any(),
         View::Contradictions => view! { <ContradictionList page/> }.into_any(),
         View::Retractions => view! { <RetractionTable page/> }.into_any(),

@@ -9,7 +9,6 @@ const PARAM: &str = "view";
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum View {
-    Matrix,
     Predictions,
     Contradictions,
     Retractions,
@@ -17,8 +16,7 @@ pub(super) enum View {
 }
 
 impl View {
-    const IN_MENU: [Self; 4] =
-        [Self::Matrix, Self::Predictions, Self::Contradictions, Self::Retractions];
+    const IN_MENU: [Self; 3] = [Self::Predictions, Self::Contradictions, Self::Retractions];
 
     /// `None` stands for the table, to which the addresses of earlier views lead too.
     pub(super) fn parse(query: &ParamsMap) -> Option<Self> {
@@ -28,7 +26,6 @@ impl View {
 
     fn key(self) -> &'static str {
         match self {
-            Self::Matrix => "matrix",
             Self::Predictions => "predictions",
             Self::Contradictions => "contradictions",
             Self::Retractions => "retractions",
@@ -38,7 +35,6 @@ impl View {
 
     pub(super) fn label(self) -> &'static str {
         match self {
-            Self::Matrix => "Evidence matrix",
             Self::Predictions => "Tests with an expected result",
             Self::Contradictions => "All contradictions",
             Self::Retractions => "All retractions",

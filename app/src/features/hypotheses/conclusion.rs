@@ -1,22 +1,20 @@
 //! The dialog in which a person marks a root cause, starting from the sentence of its hypothesis.
 
+use super::cause_field::CauseField;
 use super::dialogs::prerequisite;
-use super::{state_cause, trigger};
+use super::trigger;
 use crate::api::root_cause::{CauseTimes, MarkRootCause, load_cause_times};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{RadioGroup, TextAreaField, TextField, hidden, offer_rename, options};
+use crate::ui::field::{RadioGroup, TextField, hidden, offer_rename, options};
 use crate::ui::reactive::resource;
-use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
 use ledger::model::state::{Hypothesis, State};
-use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
-use ledger::rules::{
-    HypothesisState, find_dismissal, find_dispute, has_tested_rival, is_candidate, passed_tests,
-    root_causes, state_of,
-};
+use ledger::rules::drafts::draft_conclusion;
+use ledger::rules::{HypothesisState, root_causes, state_of};
 use leptos::prelude::*;
+use views::finding_uses::{lacks_support, list_unused_findings};
 use views::item_title::quote_title;
 
 /// Whether the hypothesis is a root cause whose text is a person's conclusion.
@@ -28,39 +26,26 @@ fn is_marked(state: &State, id: HypothesisId) -> bool {
     root_causes(state).iter().any(|cause| cause.id == id)
 }
 
-/// Whether the hypothesis is open, and only the lack of support keeps it from being marked.
-pub(crate) fn lacks_support(state: &State, hypothesis: &Hypothesis) -> bool {
-    match state_of(state, hypothesis) {
-        HypothesisState::Surviving(_) | HypothesisState::Contradicted => false,
-        HypothesisState::Hunch => {
-            find_dismissal(state, hypothesis).is_none() && hypothesis.contribution.is_none()
-        }
-        _ => is_candidate(state, hypothesis),
-    }
-}
-
 pub(crate) fn conclude(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> Dialog {
     let (state, id) = (request.state, hypothesis.id);
     if is_marked(state, id) {
         return Dialog::new("Edit the conclusion", render_form(request, hypothesis, "Save")).wide();
     }
     let title = format!("Mark {id} as root cause");
-    match state_of(state, hypothesis) {
-        HypothesisState::Surviving(_) => {
-            Dialog::new(title, render_form(request, hypothesis, "Mark as root cause")).wide()
-        }
+    let can_be_marked = match state_of(state, hypothesis) {
+        HypothesisState::Surviving(_) => true,
         HypothesisState::Contradicted => {
-            prerequisite(&title, "Resolve its contradiction or missed test first.", ().into_any())
+            let reason = "Resolve its contradiction or missed test first.";
+            return prerequisite(&title, reason, ().into_any());
         }
-        _ if lacks_support(state, hypothesis) && state_cause::has_unused_findings(state) => {
-            Dialog::new(title, state_cause::render_form(state, Some(hypothesis))).wide()
-        }
-        _ => prerequisite(
-            &title,
-            "It needs a Cause or Trigger step, a supporting finding or a test result first.",
-            offer_test(hypothesis),
-        ),
+        _ => lacks_support(state, hypothesis) && !list_unused_findings(state).is_empty(),
+    };
+    if !can_be_marked {
+        let reason =
+            "It needs a Cause or Trigger step, a supporting finding or a test result first.";
+        return prerequisite(&title, reason, offer_test(hypothesis));
     }
+    Dialog::new(title, render_form(request, hypothesis, "Mark as root cause")).wide()
 }
 
 fn render_form(
@@ -69,9 +54,11 @@ fn render_form(
     submit: &'static str,
 ) -> AnyView {
     let (state, id) = (request.state, hypothesis.id);
-    let ConclusionDraft { text, title, .. } = draft_conclusion(state, hypothesis);
-    let cautions = render_cautions(state, hypothesis);
-    let trigger = trigger::render_field(request, id);
+    let field = CauseField { name: "conclusion".to_owned(), is_required: Signal::stored(true) };
+    let cause = field.render(state, hypothesis, "findings[]");
+    let title = draft_conclusion(state, hypothesis).title;
+    // A trigger is a step, which a hunch cannot have.
+    let trigger = hypothesis.proposed.as_ref().and_then(|_| trigger::render_field(request, id));
     let cause_time = render_cause_time(request, id);
     let action = Submission::to::<MarkRootCause>();
     let rename = offer_rename(request.page);
@@ -86,16 +73,7 @@ fn render_form(
     };
     view! {
         <DialogForm action name=format!("cause-{id}") submit>
-            {hidden("hypothesis", id)} {cautions} {earlier}
-            <TextAreaField
-                name="conclusion"
-                label="What caused it?"
-                value=text
-                hint="The hypothesis, the report and the chat use these words. Change them only if a reader \
-                      who was not there needs more."
-                rows=4
-                required=true
-            />
+            {hidden("hypothesis", id)} {cause} {earlier}
             <TextField name="title" label=title_label value=title/>
             {rename} {trigger} {cause_time}
         </DialogForm>
@@ -146,39 +124,6 @@ fn render_cause_time(request: &DialogRequest<'_>, id: HypothesisId) -> Option<An
     let times = resource(|| (), move |()| load_cause_times(slug.clone(), id));
     let content = move || times.get().map(|loaded| render(loaded.unwrap_or_default()));
     Some(view! { <Suspense fallback=|| "Loading…">{content}</Suspense> }.into_any())
-}
-
-/// None of these prevents the mark.
-pub(crate) fn list_cautions(state: &State, hypothesis: &Hypothesis) -> Vec<String> {
-    let id = hypothesis.id;
-    let others = root_causes(state).into_iter().filter(|cause| cause.id != id);
-    others
-        .map(|cause| format!("{} is a root cause too.", quote_title(state, cause.id)))
-        .chain(list_doubts(state, hypothesis))
-        .collect()
-}
-
-fn list_doubts(state: &State, hypothesis: &Hypothesis) -> Vec<String> {
-    let id = hypothesis.id;
-    let mut sentences = Vec::new();
-    if passed_tests(state, hypothesis) == 0 {
-        sentences.push(format!("{id} has not passed a test that could have proved it wrong."));
-    }
-    if let Some(finding) = find_dispute(state, id.into()).and_then(|open| open.disputed_finding()) {
-        let title = quote_title(state, finding);
-        sentences.push(format!("{title} ({finding}) is disputed, and the report will say so."));
-    }
-    if !has_tested_rival(state, id) {
-        sentences.push("No other cause was tested, and the report will say so.".to_owned());
-    }
-    sentences
-}
-
-fn render_cautions(state: &State, hypothesis: &Hypothesis) -> Option<AnyView> {
-    let text = list_doubts(state, hypothesis).join(" ");
-    let offer = (!has_tested_rival(state, hypothesis.id))
-        .then(|| dialog_button("Add another hypothesis", "link", "new-hypothesis", &[]));
-    (!text.is_empty()).then(|| notice(Tone::Info, view! { {text} " " {offer} }))
 }
 
 fn offer_test(hypothesis: &Hypothesis) -> AnyView {

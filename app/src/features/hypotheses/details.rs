@@ -23,7 +23,9 @@ use leptos::prelude::*;
 use views::chip::Chips;
 use views::hypothesis::{HypothesisPage, NextQuestion, NextQuestionReason, hypothesis_page};
 use views::hypothesis_board::{HypothesisCard, HypothesisStatus, hypothesis_board};
-use views::hypothesis_review::{HypothesisReview, HypothesisReviews, review_hypothesis};
+use views::hypothesis_review::{
+    HypothesisReview, HypothesisReviews, RatedEvidence, review_hypothesis,
+};
 
 pub fn render_state_badge(state: HypothesisState) -> impl IntoView {
     status_label(state.into())
@@ -43,7 +45,7 @@ pub fn next_view(next: NextQuestion, chips: Signal<Chips>) -> impl IntoView {
 }
 
 pub(crate) fn render_state(card: &HypothesisCard, review: &HypothesisReview) -> AnyView {
-    render_standing(find_standing(card, Some(review)))
+    render_standing(find_standing(card, review))
 }
 
 /// Changes only when this hypothesis does.
@@ -171,6 +173,7 @@ pub(crate) fn render_details(
             <dt>"Added"</dt> <dd>{short_time(card.row.noted)}</dd>
             {related.collect_view()}
             {render_earlier_texts(&card.earlier, chips)}
+            {render_ratings(&review.ratings, chips)}
         </dl>
     }
     .into_any()
@@ -180,6 +183,15 @@ pub(crate) fn render_details(
 pub(crate) fn render_earlier_texts(texts: &[text::Prose], chips: Signal<Chips>) -> AnyView {
     let row = |text: text::Prose| view! { <dt>"Before edit"</dt> <dd><s><InlineProse text chips/></s></dd> };
     texts.iter().cloned().map(row).collect_view().into_any()
+}
+
+/// A row of a property list. Only earlier releases recorded ratings.
+fn render_ratings(ratings: &[RatedEvidence], chips: Signal<Chips>) -> Option<AnyView> {
+    let render = |rated: &RatedEvidence| {
+        view! { <li>{named_item(rated.evidence, chips)} ": " {rated.tally.clone()}</li> }
+    };
+    let rows = ratings.iter().map(render).collect_view();
+    (!ratings.is_empty()).then(|| view! { <dt>"Ratings"</dt> <dd><ul>{rows}</ul></dd> }.into_any())
 }
 
 fn relation_label(relation: Relation) -> &'static str {

@@ -1,10 +1,10 @@
-//! Dialogs for hypotheses, ratings and predictions.
+//! Dialogs for hypotheses, tests and predictions.
 
 use super::conclusion::{conclude, is_concluded};
-use super::{rating, reopening, state_cause};
+use super::reopening;
 use crate::api::hypotheses::{
     AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch,
-    ProposeHypothesis, RateEvidence, RelateHypothesis,
+    ProposeHypothesis, RelateHypothesis,
 };
 use crate::api::proofs::{ScorePrediction, SealPrediction};
 use crate::api::write::RuleOutHypothesis;
@@ -39,7 +39,6 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
             Some(hunch) => add_test(request, hunch.id),
             None => propose(request),
         },
-        state_cause::DIALOG => state_cause::build(state),
         "edit-hypothesis" if is_concluded(state, item?.id) => conclude(request, item?),
         "edit-hypothesis" => {
             edit_text(state, item?.id.into(), "Possible cause", item?.text.clone())
@@ -54,7 +53,6 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "dispute" => dispute(state, request.parse("item")?)?,
         "demote" => demote(item?.id),
         "relate" => relate(state, item?.id),
-        "rate" => rate(request),
         "expect-answer" => expect_answer(state, request.parse("item")?),
         "new-prediction" => predict(request),
         "score" => score(request, request.parse("item")?)?,
@@ -72,14 +70,8 @@ fn propose(request: &DialogRequest<'_>) -> Dialog {
         let test = view! { <TestFields label="Wrong if (optional)" streams stream/> };
         (Submission::to::<ProposeHypothesis>(), Some(test.into_any()))
     };
-    let has_findings = !state_cause::list_unused_findings(request.state).is_empty();
-    let shortcut = has_findings.then(|| {
-        let link = dialog_button(state_cause::TITLE, "link", state_cause::DIALOG, &[]);
-        notice(Tone::Info, view! { "Do your findings already show the cause? " {link} })
-    });
     let form = view! {
         <DialogForm action name="propose" submit="Add hypothesis">
-            {shortcut}
             <TextAreaField name="text" label="Possible cause" value=text rows=2 required=true/>
             {test}
         </DialogForm>
@@ -257,23 +249,6 @@ fn relate(state: &State, id: HypothesisId) -> Dialog {
         </DialogForm>
     };
     Dialog::new(title, form)
-}
-
-fn rate(request: &DialogRequest<'_>) -> Dialog {
-    let [item, value] =
-        ["item", "evidence"].map(|name| request.param(name).unwrap_or_default().to_owned());
-    let hypotheses = list_choices(request.state, |_| true);
-    let mut scale = options(&rating::SCALE.map(|(rating, value)| (value, rating::label(rating))));
-    scale.reverse();
-    let (action, name) = (Submission::to::<RateEvidence>(), format!("rate{item}{value}"));
-    let form = view! {
-        <DialogForm action name submit="Rate">
-            <SelectField name="hypothesis" label="Hypothesis" options=hypotheses value=item/>
-            <ItemPicker name="evidence" label="Evidence" kinds="E" value single=true required=true/>
-            <RadioGroup name="rating" label="Rating" options=scale/>
-        </DialogForm>
-    };
-    Dialog::new("Rate evidence", form)
 }
 
 fn expect_answer(state: &State, question: QuestionId) -> Dialog {

@@ -22,8 +22,8 @@ pub(crate) fn render_standing(standing: Standing) -> AnyView {
 }
 
 /// Without a standing from the review, the status of the card gives it.
-pub(super) fn find_standing(card: &HypothesisCard, review: Option<&HypothesisReview>) -> Standing {
-    review.and_then(|review| review.standing).unwrap_or(match card.status {
+pub(super) fn find_standing(card: &HypothesisCard, review: &HypothesisReview) -> Standing {
+    review.standing.unwrap_or(match card.status {
         HypothesisStatus::RootCause => Standing::RootCause,
         other if other.is_eliminated() => Standing::RuledOut,
         _ => Standing::Open,
@@ -38,7 +38,10 @@ pub(super) fn render_statement(
     mark: Option<AnyView>,
 ) -> AnyView {
     let row = &card.row;
-    let (heading, body) = match card.title.clone() {
+    // A title that is only the start of the text gives way to it.
+    let plain = text::headline(&row.text.0, usize::MAX);
+    let title = card.title.clone().filter(|title| !plain.starts_with(title.trim_end_matches('.')));
+    let (heading, body) = match title {
         Some(title) => (title.into_any(), row.text.clone()),
         None => {
             let (start, rest) = split_heading(&row.text.0);

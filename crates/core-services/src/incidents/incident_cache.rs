@@ -14,7 +14,6 @@ use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
 use ledger::model::event::{Event, EvidenceEvent};
 use ledger::model::state::{EvidenceKind, Progress, State};
 use ledger::replay::apply::{Content, Entry, apply};
-use ledger::replay::ratings::{Ratings, without_rating};
 use ledger_format::{Record, decode};
 use service_types::error::ApiError;
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
@@ -85,8 +84,6 @@ pub(crate) type PendingRuns = BTreeMap<EvidenceId, CommandId>;
 pub struct FoldedState {
     pub state: Arc<State>,
     spare: SpareState,
-    /// Kept outside the state, because each user may see only some ratings.
-    pub ratings: Arc<Ratings>,
     /// The time of each author's last event.
     pub last_writes: HashMap<ActorId, Micros>,
     pub pending_runs: PendingRuns,
@@ -97,7 +94,7 @@ pub struct FoldedState {
     pub drawing: Option<Arc<SharedDrawing>>,
 }
 
-/// A ledger's most recent events as JSON, with ratings withheld.
+/// A ledger's most recent events as JSON.
 pub struct Tail {
     lines: Mutex<VecDeque<(u64, Arc<str>)>>,
     last: watch::Sender<u64>,
@@ -134,9 +131,9 @@ impl Tail {
         }
     }
 
-    fn push(&self, entry: Entry) {
+    fn push(&self, entry: &Entry) {
         let seq = entry.seq;
-        let Ok(text) = serde_json::to_string(&without_rating(entry)) else { return };
+        let Ok(text) = serde_json::to_string(entry) else { return };
         let mut lines = self.lines.lock().unwrap_or_else(PoisonError::into_inner);
         lines.push_back((seq, text.into()));
         if lines.len() > TAIL_LENGTH {
@@ -173,7 +170,6 @@ impl CachedIncident {
     /// Applies and buffers the next records, then notifies subscribers.
     pub(crate) fn advance(&self, folded: &mut FoldedState, records: &[Record]) {
         let Some(last) = records.last() else { return };
-        let ratings = Arc::make_mut(&mut folded.ratings);
         // Most incidents are loaded for one page. A later subscriber can read from the store.
         let is_buffered = folded.state.seq > 0 || self.tail.readers() > 0;
         let mut bytes = 0;
@@ -181,7 +177,6 @@ impl CachedIncident {
             let entry = decode(record);
             bytes += record.body.as_ref().map_or(0, Vec::len) + 256;
             folded.spare.apply(&mut folded.state, &entry);
-            ratings.add(&entry);
             folded.commands.insert(record.command.clone());
             folded.last_writes.insert(record.actor.clone(), record.at);
             if let Content::Event(Event::Evidence(EvidenceEvent::QueryAsked { evidence, .. })) =
@@ -190,7 +185,7 @@ impl CachedIncident {
                 folded.pending_runs.insert(*evidence, record.command.clone());
             }
             if is_buffered {
-                self.tail.push(entry);
+                self.tail.push(&entry);
             }
         }
         folded.pending_runs.retain(|evidence, _| {
@@ -279,17 +274,6 @@ impl IncidentStore {
         }
     }
 
-    /// The ratings that one user may see.
-    pub(crate) async fn ratings_for(
-        &self,
-        ledger: &LedgerId,
-        viewer: &ActorId,
-    ) -> Result<Ratings, ApiError> {
-        let incident = self.load_incident(ledger).await?;
-        let ratings = incident.lock().await.ratings.clone();
-        Ok(ratings.visible_to(viewer))
-    }
-
     /// Applies the stored events that are newer than the cached state.
     pub fn catch_up<'a>(
         &'a self,
@@ -375,13 +359,13 @@ impl IncidentStore {
         )
     }
 
-    pub async fn read_without_ratings(
+    pub async fn read_entries(
         &self,
         ledger: &LedgerId,
         after: u64,
         limit: u32,
     ) -> Result<Vec<Entry>, ApiError> {
         let records = self.store.read_after(ledger, after, limit).await.map_err(failed)?;
-        Ok(records.iter().map(|record| without_rating(decode(record))).collect())
+        Ok(records.iter().map(decode).collect())
     }
 }

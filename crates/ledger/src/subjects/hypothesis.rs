@@ -37,7 +37,7 @@ const DRAFT_CONCLUSION: &str = "draft of the conclusion";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum HypothesisEvent {
-    /// A hunch is an idea without a refuter. It cannot be rated or proposed as the cause.
+    /// A hunch is an idea without a refuter. It cannot be proposed as the cause.
     HunchNoted {
         /// Kept when the hunch becomes a hypothesis.
         hypothesis: HypothesisId,
@@ -80,11 +80,10 @@ pub enum HypothesisEvent {
         rival: HypothesisId,
         paragraph: ParagraphId,
     },
-    /// Other members see who rated, but see the rating only after giving their own.
+    /// Written by releases up to 0.8.0.
     EvidenceRated {
         hypothesis: HypothesisId,
         evidence: EvidenceId,
-        /// `None` when withheld from the reader.
         rating: Option<Rating>,
     },
     /// Records the answer that a hypothesis predicts for a question.
@@ -209,8 +208,8 @@ pub struct Hypothesis {
     /// Proposed as the cause: when, by whom, and against which rival. A conclusion names no rival,
     /// and has the hypothesis's own ID here.
     pub cause: Option<(Stamp, HypothesisId)>,
-    /// Who rated each piece of evidence. The values are in [`Ratings`](crate::replay::ratings::Ratings).
-    pub rated: BTreeMap<EvidenceId, BTreeSet<ActorId>>,
+    /// Each person's latest rating of each piece of evidence.
+    pub rated: BTreeMap<EvidenceId, BTreeMap<ActorId, Rating>>,
     /// Oldest first, without those of the hypotheses that it absorbed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub links: Vec<Link>,
@@ -586,15 +585,14 @@ pub(crate) fn apply(
             get_mut(&mut state.hypotheses, hypothesis)?.cause = Some((stamp.clone(), *rival));
             Ok(Touched::HYPOTHESES)
         }
-        HypothesisEvent::EvidenceRated { hypothesis, evidence, .. } => {
+        HypothesisEvent::EvidenceRated { hypothesis, evidence, rating } => {
             if !state.evidence.contains_key(evidence) {
                 return Err(not_found(evidence));
             }
-            get_mut(&mut state.hypotheses, hypothesis)?
-                .rated
-                .entry(*evidence)
-                .or_default()
-                .insert(stamp.by.clone());
+            let rated = &mut get_mut(&mut state.hypotheses, hypothesis)?.rated;
+            if let Some(rating) = rating {
+                rated.entry(*evidence).or_default().insert(stamp.by.clone(), *rating);
+            }
             Ok(Touched::HYPOTHESES)
         }
         HypothesisEvent::AnswerExpected { question, hypothesis, answer } => {

@@ -5,7 +5,6 @@ use evidence::time::Micros;
 use ledger::model::event::{Event, QuestionEvent};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
-use ledger::replay::ratings::Ratings;
 use ledger_format::LedgerEvent;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
@@ -15,7 +14,6 @@ use views::hypothesis::hypotheses_page;
 use views::incident_row::incident_row;
 use views::investigation::investigation_view;
 use views::item::item_page;
-use views::matrix::matrix;
 use views::overview::build_overview;
 use views::stream::stream_page;
 
@@ -126,7 +124,6 @@ proptest! {
         incident_row(&"lock-convoy".into(), &state);
         chat_copy(&state, &"lock-convoy".into(), "https://example.org");
         hypotheses_page(&state, &names, &who);
-        matrix(&state, &Ratings::default(), &who);
         for letter in ["E", "F", "H", "Q", "R", "N", "M"] {
             for number in 1..5 {
                 item_page(&state, &names, &who, format!("{letter}-{number}").parse().expect("an id"));

@@ -1,10 +1,12 @@
 //! Ledgers written by released versions must always fold to the same state.
 
+use ledger::id::{EvidenceId, HypothesisId};
 use ledger::model::event::Event;
 use ledger::replay::apply::{Content, Entry, fold};
 use ledger_format::{LedgerEvent, Record, decode, verify};
 use serde_json::Value;
 use std::fs;
+use views::hypothesis_review::{RatedEvidence, review_hypothesis};
 
 fn read(name: &str) -> Vec<Record> {
     let path = format!("{}/../../tests/ledgers/{name}.jsonl", env!("CARGO_MANIFEST_DIR"));
@@ -42,6 +44,15 @@ fn a_ledger_with_an_erased_event_and_an_unknown_kind_still_folds() {
 #[test]
 fn every_field_and_enum_value_of_version_1() {
     check("v1/every-field", None);
+}
+
+/// The ledger has six ratings of E-3 by one person, of which "not applicable" is the last.
+#[test]
+fn the_latest_stored_rating_is_shown_with_its_hypothesis() {
+    let state = fold(read("v1/every-field").iter().map(decode));
+    let review = review_hypothesis(&state, &state.hypotheses[&HypothesisId(1)]);
+    let tally = "1 not applicable".to_owned();
+    assert_eq!(review.ratings, [RatedEvidence { evidence: EvidenceId(3), tally }]);
 }
 
 /// Serde ignores unknown keys, so renaming an optional field would otherwise drop stored data

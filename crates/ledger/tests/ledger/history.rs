@@ -8,12 +8,11 @@ use evidence::time::Micros;
 use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::model::command::{Command, HypothesisCommand, NewRefuter, RetractionCommand};
 use ledger::model::event::{
-    Event, EvidenceEvent, HypothesisEvent, IncidentEvent, Observed, QuestionEvent, Rating,
+    Event, EvidenceEvent, HypothesisEvent, IncidentEvent, Observed, QuestionEvent,
 };
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, fold};
 use ledger::replay::history::{ReplayLog, SNAPSHOT_EVERY, redaction_count, retracted_since};
-use ledger::replay::ratings::Ratings;
 use ledger::rules::HypothesisState;
 use proptest::prelude::*;
 use views::changes::{Changes, changes};
@@ -199,41 +198,6 @@ fn changes_include_derived_hypothesis_states() {
     assert_eq!(
         moved,
         [(HypothesisId(1), Some(HypothesisState::Untested), HypothesisState::Refuted)]
-    );
-}
-
-#[test]
-fn a_rating_counts_from_when_it_was_given() {
-    let mut fixture = Fixture::open();
-    let refuter = NewRefuter::Ask {
-        observation: "A block while the disks idle.".into(),
-        stream: "metrics".into(),
-        component: None,
-        window: None,
-    };
-    fixture.execute(
-        &person("carla"),
-        Command::Hypothesis(HypothesisCommand::Propose {
-            hunch: None,
-            text: "The disks are slow.".into(),
-            refuters: vec![refuter],
-        }),
-    );
-    let evidence = fixture.run_query(Outcome::Value, "7");
-    let before = fixture.state.clone();
-    fixture.execute(
-        &person("max"),
-        Command::Hypothesis(HypothesisCommand::RateEvidence {
-            hypothesis: HypothesisId(1),
-            evidence,
-            rating: Rating::Inconsistent,
-        }),
-    );
-    let mut ratings = Ratings::default();
-    fixture.entries.iter().for_each(|entry| ratings.add(entry));
-    assert_eq!(
-        [ratings.given_by(&before), ratings.given_by(&fixture.state)],
-        [Ratings::default(), ratings]
     );
 }
 

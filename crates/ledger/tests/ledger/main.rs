@@ -38,7 +38,6 @@ mod inbox;
 mod invitations;
 mod lifecycle;
 mod markdown;
-mod matrix;
 mod members;
 mod merges;
 mod note;

@@ -114,8 +114,8 @@ pub(super) fn parse(
             parser.parse_prediction_or_contradiction(verb)?
         }
         "finding" | "complete" | "amend" | "retract" => parser.parse_claim(verb)?,
-        "hunch" | "hypothesis" | "refuter" | "test-result" | "rate" | "relate" | "demote"
-        | "cause" | "expect" => parser.parse_hypothesis(verb)?,
+        "hunch" | "hypothesis" | "refuter" | "test-result" | "relate" | "demote" | "cause"
+        | "expect" => parser.parse_hypothesis(verb)?,
         "end-pass" | "section" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
         "write-section" | "add-section" | "edit-report" => parser.parse_report_edit(verb)?,
         "set" => return Ok(Entry { commands: parser.parse_attributes()?, ..entry }),
@@ -402,11 +402,6 @@ impl EntryParser<'_> {
                 observed: parse_variant(self.options.word("observed")?)?,
                 evidence: self.options.evidence("on")?,
                 text,
-            }),
-            "rate" => Command::Hypothesis(HypothesisCommand::RateEvidence {
-                hypothesis: named("")?,
-                evidence: self.options.value("on")?,
-                rating: parse_variant(self.options.word("rating")?)?,
             }),
             "relate" => Command::Hypothesis(HypothesisCommand::Relate {
                 hypothesis: named("")?,

@@ -275,7 +275,6 @@ pub enum Rating {
     Neutral,
     Consistent,
     VeryConsistent,
-    /// Excluded from all totals, unlike `Neutral`.
     NotApplicable,
 }
 

@@ -7,7 +7,7 @@ use crate::id::{
     AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, PredictionId, QuestionId,
 };
 use crate::model::command::{NewPrediction, NewRefuter};
-use crate::model::event::{Observed, Rating, Relation, Score};
+use crate::model::event::{Observed, Relation, Score};
 use crate::model::refusal::Refusal;
 use crate::rules::steps::Step;
 
@@ -54,11 +54,6 @@ pub enum HypothesisCommand {
         /// The strongest competing hypothesis.
         rival: HypothesisId,
         text: String,
-    },
-    RateEvidence {
-        hypothesis: HypothesisId,
-        evidence: EvidenceId,
-        rating: Rating,
     },
     /// Records the answer that a hypothesis predicts for a question.
     ExpectAnswer {
@@ -145,7 +140,6 @@ impl HypothesisCommand {
             | Self::AddRefuters { .. }
             | Self::LookFor { .. }
             | Self::Relate { .. }
-            | Self::RateEvidence { .. }
             | Self::ExpectAnswer { .. }
             | Self::SealPrediction(_)
             | Self::NoteContradiction { .. } => Rule::Contribute,
@@ -164,9 +158,6 @@ impl HypothesisCommand {
             }
             Self::Demote { hypothesis, .. } => format!("demoting {hypothesis}"),
             Self::ProposeCause { hypothesis, .. } => format!("proposing {hypothesis} as the cause"),
-            Self::RateEvidence { hypothesis, evidence, .. } => {
-                format!("rating {evidence} for {hypothesis}")
-            }
             Self::ExpectAnswer { hypothesis, .. } => {
                 format!("expecting an answer under {hypothesis}")
             }
@@ -193,7 +184,6 @@ impl HypothesisCommand {
             | Self::Relate { .. }
             | Self::Demote { .. }
             | Self::ProposeCause { .. }
-            | Self::RateEvidence { .. }
             | Self::ExpectAnswer { .. }
             | Self::SealPrediction(..)
             | Self::NoteContradiction { .. } => false,
@@ -225,9 +215,6 @@ pub(crate) fn decide(
         }
         HypothesisCommand::ProposeCause { hypothesis, rival, text } => {
             proposals::propose_cause(context, *hypothesis, *rival, text)
-        }
-        HypothesisCommand::RateEvidence { hypothesis, evidence, rating } => {
-            proposals::rate(context, *hypothesis, *evidence, *rating)
         }
         HypothesisCommand::ExpectAnswer { question, hypothesis, answer } => {
             proposals::expect(context, *question, *hypothesis, answer)

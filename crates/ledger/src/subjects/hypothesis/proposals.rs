@@ -5,9 +5,7 @@ use crate::decide::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CH
 use crate::decide::{Context, Decision};
 use crate::id::{EvidenceId, HypothesisId, ParagraphId, QuestionId};
 use crate::model::command::NewRefuter;
-use crate::model::event::{
-    Event, HypothesisEvent, NoteEvent, Observed, QuestionEvent, Rating, Relation,
-};
+use crate::model::event::{Event, HypothesisEvent, NoteEvent, Observed, QuestionEvent, Relation};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::Hypothesis;
 use crate::rules::{HypothesisState, could_detect, passed_tests, predates, state_of, was_tested};
@@ -319,17 +317,6 @@ pub(crate) fn propose_cause(
         )
     });
     Ok(Decision { events, hint })
-}
-
-pub(crate) fn rate(
-    context: &Context<'_>,
-    hypothesis: HypothesisId,
-    evidence: EvidenceId,
-    rating: Rating,
-) -> Result<Decision, Refusal> {
-    context.active_hypothesis(hypothesis)?;
-    context.usable_evidence(evidence)?;
-    Ok(HypothesisEvent::EvidenceRated { hypothesis, evidence, rating: Some(rating) }.into())
 }
 
 pub(crate) fn expect(

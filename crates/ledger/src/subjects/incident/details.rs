@@ -11,7 +11,6 @@ use crate::model::refusal::Refusal;
 use crate::rules::action_status::describe_pending_actions;
 use crate::rules::drafts::quote_given_cause;
 use crate::rules::milestone_times;
-use crate::rules::summary::find_kept_status;
 use crate::subjects::team::streams::stream_opened_event;
 use evidence::time::Micros;
 
@@ -132,7 +131,8 @@ pub(crate) fn show_kafka_views(context: &Context<'_>, is_shown: bool) -> Decisio
 }
 
 /// The summary replaces the status summary and starts the post-mortem. It may be empty once a person
-/// has given the root cause. The status then quotes that cause, unless it is in somebody's own words.
+/// has given the root cause. The status then quotes that cause, because an earlier status describes an
+/// incident that is still going on.
 pub(crate) fn resolve(
     context: &Context<'_>,
     summary: &str,
@@ -140,7 +140,6 @@ pub(crate) fn resolve(
 ) -> Result<Decision, Refusal> {
     let state = context.state;
     let texts = match quote_given_cause(state).filter(|_| summary.trim().is_empty()) {
-        Some(_) if find_kept_status(state).is_some() => Vec::new(),
         Some(cause) => announce_cause(context, cause)?.into_iter().collect::<Vec<_>>(),
         None => write_summary(context, summary)?,
     };
