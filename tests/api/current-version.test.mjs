@@ -148,8 +148,8 @@ test("a report that is published before its fix is measured", async (context) =>
     await send("save-entry", { entry: "M-1", entry_type: "alert", text: "The queue was full.", at: toTime(fault + 30), precision: "second", evidence: "E-1" });
     assert.equal(await readLabel("management"), "Draft");
   });
-  await context.test("prints a drafted summary to which a person has added", async () => {
+  await context.test("prints only what a person has added to a drafted summary", async () => {
     const copy = connect(site, await importWithPart(site, slug, "summary", `${draft} Nothing was lost.`));
-    assert.match(await copy.read("profile=management"), /Root cause: Consumers.*Nothing was lost/);
+    assert.match(await copy.read("profile=management"), /^Nothing was lost/m);
   });
 });

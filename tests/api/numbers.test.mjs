@@ -157,16 +157,16 @@ test("a copy of a finding confirms only what the finding does", async () => {
   assert.deepEqual([outcomes(finding), outcomes(copy)], [["864 found", "864 absent"], ["864 found", "864 absent"]]);
 });
 
-test("the drafted Impact and status keep the numbers of their findings confirmed", async () => {
+test("the drafted impact keeps the numbers of its finding confirmed", async () => {
   const record = async (text, meaning, pasted, hypothesis) =>
     person.call("/findings", { stream: "metrics", text, evidence: [await pasteAsPerson(pasted)], meaning, hypothesis });
   const cause = await record("The cache holds 4,170 cards.", "cause", "cards=4170\n");
   await record("In all, 323 bookings failed.", "impact", "failed=323\n", cause.new_hypothesis);
   const page = await (await server.ada.get(`/i/${server.slug}`)).text();
-  const drafts = [...page.matchAll(/name="(?:impact|status|next_step)" value="([^"]*)"/g)].map(([, text]) => text);
+  const drafts = [...page.matchAll(/name="impact" value="([^"]*)"/g)].map(([, text]) => text);
   const checked = [];
   for (const text of drafts) checked.push(...outcomes(await person.call("/note", { text })));
-  assert.deepEqual(checked, ["323 found", "4,170 found"]);
+  assert.deepEqual(checked, ["323 found"]);
 });
 
 test("the levels in a chart's headline are found, unlike the samples around them", async () => {

@@ -44,7 +44,7 @@ test("an impact starts no hypothesis, and ends whichever explanation leads", asy
   await record("cause", "The pool is empty.");
   assert.match(await readText("/hypotheses"), new RegExp(`The pool is empty.*Impact.*${IMPACT}`, "s"));
   assert.match(await readText("/hypotheses?view=ruled-out"), /The release is slow/);
-  assert.match(await readReport(), /Explained in 2 steps/);
+  assert.match(await readReport(), new RegExp(`Impact\\W+${IMPACT}`));
 
   await send("retract-and-rule-out", { claim: "F-1", why: "It was the staging site." });
   assert.doesNotMatch(await readReport(), new RegExp(`Impact\\W+${IMPACT}|epends on a retracted`));

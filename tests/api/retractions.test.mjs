@@ -62,7 +62,7 @@ test("the root cause and both actions depend on a finding that was only a step",
   }
 });
 
-test("the banner, the badge of the root cause, the Actions tab and the drafts carry the warning", async () => {
+test("the banner, the badge of the root cause, the Actions tab and the draft carry the warning", async () => {
   const overview = await retracted.readPage("?tab=actions");
   assert.match(readBanner(overview), /1 more.*Restart the broker/s);
   assert.equal(countWarnings(readBanner(overview)), 1);
@@ -70,7 +70,6 @@ test("the banner, the badge of the root cause, the Actions tab and the drafts ca
   assert.equal(countWarnings(readPart(overview, 'role="tabpanel"', "</section>")), 2);
   const summary = readPart(overview, 'aria-label="Summary"', "</section>");
   assert.match(summary, /Root cause: A broker was stopped \(H-1\)\. Depends on a retracted claim: F-1/);
-  assert.match(summary, /Decide: Restart the broker \(based on F-1\) \(A-1\)\. Depends on a retracted claim: F-1/);
 });
 
 test("the inbox warns, and the dialogs that approve or log the action say what was retracted and why", async () => {

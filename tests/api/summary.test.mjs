@@ -34,13 +34,13 @@ async function investigate(title) {
   return { call, record, readState, readPage, readSummary, send: (endpoint, values) => server.ada.send(endpoint, { slug, ...values }) };
 }
 
-const listDrafts = (html) => [...html.matchAll(/name="(?:impact|status|next_step)" value="([^"]*)"/g)].map(([, text]) => text);
+const listDrafts = (html) => [...html.matchAll(/name="(?:impact|status)" value="([^"]*)"/g)].map(([, text]) => text);
 const stripTags = (html) => html.replaceAll(/<[^>]*>/g, "");
 
-test("the title and the drafted status name the cause", async () => {
+test("the title names the cause, and a hypothesis that only leads is no draft of the status", async () => {
   const { readPage } = await investigate("Titled");
   const page = await readPage();
-  assert.equal(listDrafts(page)[1], `Leading hypothesis: ${CAUSE} (H-1).`);
+  assert.deepEqual(listDrafts(page), ["Orders wait (F-3)."]);
   assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`${CAUSE}. H-1`));
 });
 
@@ -55,14 +55,14 @@ test("a draft that extends the status shows only what it adds", async () => {
 
 test("one form accepts every draft, with the whole action", async () => {
   const { call, readSummary, send } = await investigate("Accepted");
-  await call("/actions", { text: `${ACTION}.` });
+  await send("record-action", { text: `${ACTION}.` });
+  await send("report-outcome", { action: "A-1", outcome: "no_effect" });
   const [form] = (await readSummary()).match(/action="\/rpc\/accept-drafts\?base=\d+".*?<\/form>/s);
-  const fields = [...form.matchAll(/name="(impact|status|next_step)" value="([^"]*)"/g)].map(([, name, text]) => [name, text]);
+  const fields = [...form.matchAll(/name="(impact|status)" value="([^"]*)"/g)].map(([, name, text]) => [name, text]);
   await send("accept-drafts", Object.fromEntries(fields));
   const briefing = await call("/briefing");
   assert.equal(briefing.impact, "Orders wait (F-3).");
-  assert.match(briefing.incident.summary, /^Leading hypothesis: /);
-  assert.ok(briefing.next_step.endsWith(`${ACTION} (A-1).`), briefing.next_step);
+  assert.equal(briefing.incident.summary, `Done: ${ACTION} (A-1). No effect (reported, not measured).`);
   assert.deepEqual(listDrafts(await readSummary()), []);
 });
 
@@ -79,18 +79,18 @@ test("one form updates the summary, and saves only the texts that have changed",
   await assert.rejects(send("update-summary", { ...texts, status: "" }), /the status summary is empty/);
 });
 
-test("a status whose hypothesis was ruled out says so, and its new draft ends the warning", async () => {
+test("a status whose hypothesis was ruled out says so, until it is replaced", async () => {
   const { call, record, readSummary, send } = await investigate("Stale");
-  await send("write-stand", { text: listDrafts(await readSummary())[1] });
+  await send("write-stand", { text: "We suspect H-1." });
   await record("The volume is attached.", "rules_out", "H-1");
   const summary = await readSummary();
   assert.match(stripTags(summary), new RegExp(`Out of date: “${CAUSE}” was ruled out on `));
   const { warnings, incident } = await call("/briefing");
   assert.match(warnings[0], /^`summary`: H-1 was ruled out on /);
   assert.match(incident.summary_warning, /^H-1 was ruled out on /);
-  const draft = listDrafts(summary)[1];
-  assert.equal(draft, `H-1 was ruled out: “${CAUSE}”. No hypothesis is leading.`);
-  await send("write-stand", { text: draft });
+  await send("update-summary", { status: "We suspect H-1.", next_step: "Look elsewhere." });
+  assert.match(await readSummary(), /Out of date/);
+  await send("write-stand", { text: "We have no suspect." });
   assert.doesNotMatch(await readSummary(), /Out of date/);
 });
 

@@ -140,7 +140,9 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   const readStatuses = async () => (await (await server.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
   assert.deepEqual(await readStatuses(), []);
   await Promise.all([page.waitForEvent("load"), acceptDrafts(page)]);
-  assert.deepEqual(await readStatuses(), ["Done: Rolled back (M-1, A-1). Recovered (metric chosen afterwards)."]);
+  const [status] = await readStatuses();
+  // The counter grows by about 10 a second during the outage, and not at all after it.
+  assert.match(status, /^Done: Rolled back \(M-1, A-1\)\. Recovered \(metric chosen afterwards\)\. .* fell from (9|10)\b.* to 0\b/);
   await page.locator(".sidebar").getByRole("link", { name: "Search" }).click();
   await page.getByRole("dialog").getByRole("link", { name: "Thread dumps" }).waitFor();
   await context.close();

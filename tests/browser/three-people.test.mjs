@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
-import { acceptDrafts, openNoteTab, showWork } from "./overview.mjs";
+import { openNoteTab, showWork, updateStatus } from "./overview.mjs";
 import { chooseStep } from "./recording.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
@@ -342,12 +342,11 @@ step("its result reaches the others with the verdict first", async () => {
   await expectText(region(ada, "Hypotheses"), [`${RIVAL} H-1 Ruled out`]);
 });
 
-step("a trigger starts H-2, and the coordinator accepts the status that calls it leading", async () => {
+step("a trigger starts H-2, and the coordinator writes a status that calls it leading", async () => {
   const card = await runQuery(max, 'count(app_build_info{application="shipment-service",version="4.13.0"})');
   await recordFinding(max, card, { id: "F-3", text: TRIGGER });
   await linkStep(max, "F-3", { role: "trigger" });
-  await expectText(status(ada), [`Draft Leading hypothesis: ${TRIGGER}`]);
-  await act(ada, (page) => acceptDrafts(page));
+  await act(ada, (page) => updateStatus(page, { status: `Leading hypothesis: ${TRIGGER} (H-2).` }));
 
   await expectText(status(ada), [`Leading hypothesis: ${TRIGGER}`], ["Draft", "Out of date"]);
   await expectText(status(wall), [`Leading hypothesis: ${TRIGGER}`], ["Out of date"]);
@@ -372,7 +371,7 @@ step("the test rules H-2 out, and no status still calls it leading", async () =>
 
   const ruledOut = [`Ruled out by ${MAX}`, TRIGGER, `Reason: ${WEAK_RESULT} (F-4)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
-  await expectText(status(ada), [`Out of date: “${TRIGGER}” was ruled out`, /Draft H-2 .*was ruled out.*No hypothesis is leading/]);
+  await expectText(status(ada), [`Out of date: “${TRIGGER}” was ruled out`], ["Draft"]);
   await expectText(status(wall), [`Out of date: “${TRIGGER}” was ruled out`]);
   await expectText(region(wall, "Hypotheses"), [`${TRIGGER} H-2 Ruled out`]);
   const copy = await readChatCopy(ada);
@@ -443,11 +442,11 @@ step("a dispute is a task for the finding's author and the coordinator", async (
   await expectInboxes({ forAda: [[`${LENA} disputes a finding`, ...dispute]], forMax: [[`${LENA} disputes your finding`, ...dispute]] });
 });
 
-step("the disputed finding is marked on each screen, in the drafts and in print", async () => {
+step("the disputed finding is marked on each screen and in print", async () => {
   for (const person of [ada, max, lena]) await expectText(main(person), [`Disputed by Lena: ${OBJECTION}`]);
   await expectText(region(ada, "Hypotheses"), [/is disputed/]);
   await expectText(ada.page.locator("#F-7"), ["Nobody has settled this dispute yet."]);
-  await expectText(status(ada), [`Out of date: “${WRONG_STEP}” was disputed`, /Draft .*A finding is disputed/]);
+  await expectText(status(ada), [`Out of date: “${WRONG_STEP}” was disputed`]);
   await expectText(region(wall, "Hypotheses"), [`“${WRONG_STEP}” is disputed`]);
   assert.match(await readChatCopy(ada), new RegExp(`Out of date\\. “${WRONG_STEP}” was disputed`));
   assert.match(await readPrinted("internal"), new RegExp(`${WRONG_STEP}[^A-Z]*Disputed`));
@@ -499,7 +498,6 @@ step("a proposed rollback is shown whole", async () => {
   await add(lena, "Add action", { fill: { "Describe the action": ROLLBACK }, submit: "Add action" });
 
   await expectText(region(ada, "Decisions"), [ROLLBACK], ["retracted"]);
-  await expectText(region(ada, "Summary"), [`Decide: ${ROLLBACK}`]);
   await expectInboxes({ onAdasPage: [["Needs your decision", ACTION]] });
 });
 
@@ -541,7 +539,6 @@ step("the printed report starts with the conclusion, and has the retracted step 
     for (const part of [REPORT_TITLE, `Root cause ${CONCLUSION}`, TRIGGER, ROLLBACK]) assert.ok(report.includes(part), `“${part}” is not in: ${report}`);
     assert.doesNotMatch(report, /disputed finding|X-1|Depends on a retracted|later retracted/);
   }
-  assert.match(internal, /Explained in 3 steps/);
   assert.ok(internal.indexOf(WRONG_STEP) > internal.indexOf("Ruled out"), internal);
   assert.ok(internal.includes(CONCESSION), internal);
   assert.ok(!management.includes(WRONG_STEP), management);

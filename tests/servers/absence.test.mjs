@@ -124,7 +124,7 @@ test("a stand-in gains no other right", async () => {
   const writes = {
     "write-impact": { text },
     "set-next-step": { text },
-    "accept-drafts": { status: text, next_step: text },
+    "accept-drafts": { status: text, impact: text },
     "change-severity": { severity: "1", why: "" },
     "close-incident": { why: text },
     "invite": { role: "reader", hours: "1" },

@@ -70,15 +70,11 @@ pub async fn accept_drafts(
     command_id: CommandId,
     #[server(default)] impact: String,
     #[server(default)] status: String,
-    #[server(default)] next_step: String,
 ) -> Result<CommandResult, ApiError> {
     use crate::api::request::{invalid, non_blank};
     let mut commands = Vec::new();
     commands.extend(non_blank(impact).map(|text| Command::Note(NoteCommand::WriteImpact { text })));
     commands.extend(non_blank(status).map(|text| Command::Note(NoteCommand::WriteStatus { text })));
-    commands.extend(
-        non_blank(next_step).map(|text| Command::Incident(IncidentCommand::SetNextStep { text })),
-    );
     if commands.is_empty() {
         return Err(invalid("accept the drafts", "there are none"));
     }
@@ -96,11 +92,9 @@ pub async fn update_summary(
     #[server(default)] next_step: String,
 ) -> Result<CommandResult, ApiError> {
     use ledger::model::state::AuthoredText;
-    use ledger::rules::retraction_impact::RetractionImpact;
-    use ledger::rules::stale::{check_live_summary, describe_retractions};
+    use ledger::rules::stale::check_live_summary;
     let state = super::load_snapshot(&slug, None).await?.state;
     let stale = check_live_summary(&state);
-    let retractions = RetractionImpact::of(&state);
     let written_impact = state.impact.last().map(AsRef::as_ref);
     let written_status = state.stand.last().map(AsRef::as_ref);
     // A form sends its line breaks as CRLF.
@@ -110,11 +104,9 @@ pub async fn update_summary(
     let has_edit = is_edited(&impact, written_impact)
         || is_edited(&status, written_status)
         || is_edited(&next_step, state.next_step());
-    // Saving an outdated text as it is confirms it, but editing one text must not clear the flag
-    // that a retraction left on another.
+    // Saving the form as it is confirms its outdated texts, but editing one text confirms no other.
     let needs_saving = |typed: &str, written: Option<&AuthoredText>, warning: Option<String>| {
-        let flag = written.and_then(|written| describe_retractions(&state, &retractions, written));
-        is_edited(typed, written) || (warning.is_some() && !(has_edit && flag.is_some()))
+        is_edited(typed, written) || (warning.is_some() && !has_edit)
     };
     let mut commands = Vec::new();
     if needs_saving(&impact, written_impact, stale.impact) {

@@ -58,11 +58,12 @@ pub(super) fn build(state: &State, names: &Names, profile: Profile) -> Account {
     let explanation = if causes.is_empty() {
         writer.list_known_facts(&reasons)
     } else {
-        explain(state, &causes, &mut writer)
+        explain(state, &causes, &reasons, &mut writer)
     };
     let retracted =
         if is_internal { summarize_retractions(state, names, &explanation) } else { Vec::new() };
     let mut quoted = writer.list_quoted().clone();
+    quoted.retain(|_| state.follows_record(SectionKey::STEPS) || state.predates_editor());
     let tests = list_tests(state, &causes, &mut quoted);
     quoted.extend(reasons);
     let quoting = [SectionKey::STEPS, SectionKey::TESTS, SectionKey::RULED_OUT];
@@ -120,15 +121,15 @@ fn list_other_retractions<'a>(
     claims.filter(|claim| !shown.contains(&claim)).map(Content::Retracted).collect()
 }
 
-/// Only steps that a person wrote for a root cause are called "How it happened".
+/// Only the story of a root cause is called "How it happened".
 fn name_explanation(state: &State, causes: &[&Hypothesis]) -> &'static str {
     let has_steps = causes.iter().any(|cause| !state.steps(cause.id).is_empty());
     let is_marked = !root_causes(state).is_empty();
     match (has_steps, is_marked) {
         _ if causes.is_empty() => "What is known",
-        (true, true) => "How it happened",
+        (false, true) if state.predates_editor() => "Evidence for the root cause",
+        (_, true) => "How it happened",
         (true, false) => "How it may have happened",
-        (false, true) => "Evidence for the root cause",
         (false, false) => "Evidence for the leading hypothesis",
     }
 }
@@ -143,12 +144,17 @@ fn name_tests(state: &State, causes: &[&Hypothesis]) -> String {
     format!("{} of the {subject}", if count == 1 { "Test" } else { "Tests" })
 }
 
-fn explain(state: &State, causes: &[&Hypothesis], writer: &mut StepWriter<'_>) -> Vec<Content> {
+fn explain(
+    state: &State,
+    causes: &[&Hypothesis],
+    reasons: &BTreeSet<FindingId>,
+    writer: &mut StepWriter<'_>,
+) -> Vec<Content> {
     let written = section_text(state, Part::Hypotheses);
     let mut content = Vec::new();
     for cause in causes {
         let hypothesis = state_hypothesis(state, cause);
-        let steps = writer.explain(cause);
+        let steps = writer.explain(cause, reasons);
         // A written root cause replaces the hypothesis on page one. The steps and tests are about
         // the hypothesis, so quote it here.
         if written.is_some_and(|written| written != hypothesis)

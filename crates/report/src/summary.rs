@@ -12,17 +12,19 @@ pub(super) use causes::{describe_late_trigger, is_still_open, state_hypothesis};
 use super::format::{SEVERITY, STATUS, cite, format_severity};
 use super::sections::{heading, prose, prose_blocks};
 use super::timeline::TimeFormat;
+use super::wording::to_sentence;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::model::{Content, KeyFigure, Placement, ReportSection, Statement, SummaryRow};
 use evidence::time::Micros;
 use ledger::model::actor::Names;
 use ledger::model::authoring::SectionKey;
 use ledger::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use ledger::model::state::{AuthoredText, Incident, State};
-use ledger::rules::drafts::{is_unedited_draft, quote_given_cause, quote_impact_findings};
+use ledger::model::state::{AuthoredText, Finding, Incident, State};
+use ledger::rules::drafts::{quote_given_cause, quote_impact_findings};
 use ledger::rules::impact::has_held;
 use ledger::rules::stale::check_summary;
 use ledger::rules::steps::StepRole;
+use ledger::rules::summary::remove_repeated_rows;
 use ledger::rules::{
     find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, root_cause,
     state_since,
@@ -100,10 +102,9 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
     rows.extend(describe_resolved_alerts(state));
     let mut content = Vec::new();
     if let Some(summary) = find_written_summary(state, incident) {
-        if !is_unedited_draft(state, &summary.text) {
-            content.push(Content::Block(prose(&summary.text)));
-        }
-    } else if let Some(status) = describe_status(state, incident) {
+        let news = remove_repeated_rows(state, &summary.text, profile);
+        content.extend((!news.is_empty()).then(|| Content::Block(prose(news))));
+    } else if let Some(status) = describe_status(state, incident, profile) {
         rows.insert(0, status);
     }
     if !has_impact && content.is_empty() && !incident.description.is_empty() {
@@ -146,6 +147,16 @@ pub(super) fn lacks_impact(state: &State) -> bool {
             .incident
             .as_ref()
             .is_some_and(|incident| describe_impact(state, incident).is_empty())
+}
+
+/// Whether the row "Impact" has the words of the finding.
+pub(super) fn quotes_as_impact(state: &State, finding: &Finding) -> bool {
+    let Some(incident) = &state.incident else { return false };
+    let sentence = to_sentence(&finding.text);
+    let is_quote =
+        |statement: &Statement| statement.text.0.contains(sentence.trim_end_matches('.'));
+    state.follows_record(SectionKey::IMPACT)
+        && describe_impact(state, incident).iter().any(is_quote)
 }
 
 fn is_finished(incident: &Incident) -> bool {
@@ -210,15 +221,12 @@ pub(super) fn has_lost_summary(state: &State) -> bool {
 }
 
 /// The row with the latest status update. `None` if later events made the update untrue, or if it
-/// is Inquest's unedited draft. An update from before the incident ended is labelled as such.
-fn describe_status(state: &State, incident: &Incident) -> Option<SummaryRow> {
+/// only repeats the other rows. An update from before the incident ended is labelled as such.
+fn describe_status(state: &State, incident: &Incident, profile: Profile) -> Option<SummaryRow> {
     let status = state.stand.last()?;
     let is_before_end = (is_finished(incident) && status.stamp.at < incident.state_since)
         || (incident.closed.is_some() && incident.state == IncidentState::Investigating);
-    if is_overtaken(state, status)
-        || is_unedited_draft(state, &status.text)
-        || (is_before_end && state.is_first_edition())
-    {
+    if is_overtaken(state, status) || (is_before_end && state.is_first_edition()) {
         return None;
     }
     let time = format_minute(state, status.stamp.at);
@@ -233,9 +241,10 @@ fn describe_status(state: &State, incident: &Incident) -> Option<SummaryRow> {
         _ if is_before_end => ("Last status", format!("As of {time}.")),
         _ => ("Status", format!("As of {time}.")),
     };
-    // The root cause has its own row.
+    let text = remove_repeated_rows(state, &status.text, profile);
+    // A cause in a person's own words may lack the full stop that ends a sentence.
     let cause = quote_given_cause(state).unwrap_or_default();
-    let news = status.text.strip_prefix(&cause).unwrap_or(&status.text).trim();
+    let news = text.strip_prefix(&cause).unwrap_or(&text).trim();
     if news.is_empty() {
         return None;
     }

@@ -66,8 +66,8 @@ fn to_table(columns: [&str; 2], rows: Vec<VerdictRow>) -> Option<Content> {
     Some(Content::Verdicts { columns: columns.map(str::to_owned), rows })
 }
 
-/// The table of the cause's tests. A finding that is already in `quoted` is only cited, unless
-/// the cause survived its test. Other findings are quoted and added to that set.
+/// The table of the cause's tests. A finding that is already in `quoted` is only cited.
+/// Other findings are quoted and added to that set.
 pub(super) fn list_tests(
     state: &State,
     cause: &Hypothesis,
@@ -103,10 +103,12 @@ fn describe_test(
     let mut observation = Observation::of_result(state, test, result);
     let outcome = test_result(state, cause, result);
     let is_repeated = observation.finding.is_some_and(|id| !quoted.insert(id));
-    // Beside a bare "Passed", the observation that would have refuted the cause reads as a fact.
     let has_survived = matches!(outcome, TestResult::Passed | TestResult::Consistent);
     if is_repeated && (!has_survived || state.is_first_edition()) {
         observation.text.clear();
+    } else if is_repeated && !state.predates_editor() {
+        // Beside a bare "Passed", the observation that would have refuted the cause reads as a fact.
+        "This was not observed.".clone_into(&mut observation.text);
     }
     // Any later version quotes the dispute in an appendix.
     if let (TestResult::Disputed, Some(dispute)) = (outcome, state.dispute(test.question))

@@ -60,7 +60,7 @@ impl Editor {
         [
             Self::new("Current status", status, drafts.status, drafts.stale.status),
             Self::new("Impact", summary.impact, drafts.impact, drafts.stale.impact),
-            Self::new("Next step", summary.next_step, drafts.next_step, drafts.stale.next_step),
+            Self::new("Next step", summary.next_step, None, drafts.stale.next_step),
         ]
     }
 
@@ -119,7 +119,7 @@ fn update_status(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("Update the status", form)
 }
 
-/// The draft has the cause and the latest action, so that nobody has to type them again.
+/// The draft has the cause and the latest verdict with its values, so that nobody has to type them again.
 fn offer_drafted_status(draft: &str) -> AnyView {
     let link =
         dialog_button("Start from this draft", "link", "update-status", &[("start", "draft")]);

@@ -148,8 +148,7 @@ impl Summary {
     }
 
     fn find_next_step(self) -> Option<Field> {
-        let drafts = self.drafts.get();
-        Field::new(self.written.get().next_step, drafts.next_step, drafts.stale.next_step)
+        Field::new(self.written.get().next_step, None, self.drafts.get().stale.next_step)
     }
 
     fn render_origin(self) -> AnyView {
@@ -190,8 +189,8 @@ impl Summary {
 
     /// One button accepts all drafts that the card shows. The dialog of **Update** accepts only some.
     fn offer_drafts(self) -> Option<AnyView> {
-        let Drafts { impact, status, next_step, .. } = self.drafts.get();
-        let fields: Vec<_> = [("impact", impact), ("status", status), ("next_step", next_step)]
+        let Drafts { impact, status, .. } = self.drafts.get();
+        let fields: Vec<_> = [("impact", impact), ("status", status)]
             .into_iter()
             .filter_map(|(name, text)| Some(hidden(name, &text?)))
             .collect();
@@ -222,7 +221,7 @@ impl Field {
         (written.is_some() || draft.is_some()).then_some(Self { written, draft, warning })
     }
 
-    /// `origin` labels the draft: the impact is quoted from the record, whereas Inquest words the others.
+    /// `origin` labels the draft: the impact is quoted from the record, whereas Inquest words the status.
     fn render(self, origin: &'static str, limit: usize, chips: Signal<Chips>) -> AnyView {
         let Self { written, draft, warning } = self;
         let current = written.as_ref().map_or("", |written| written.text.0.as_str());

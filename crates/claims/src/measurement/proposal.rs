@@ -13,19 +13,9 @@ const REPORTING_VERBS: [&str; 9] =
     ["are", "fell", "grew", "is", "rose", "took", "was", "went", "were"];
 /// What follows these in a proposal is its reason.
 const REASON_MARKS: [&str; 6] = [" because ", " since ", " as ", ": ", "; ", " ("];
+
 /// The length in bytes of the proposal that a sentence starts with, or 0.
 pub(super) fn measure_proposal(sentence: &str) -> usize {
-    // A drafted next step names a test, whose numbers are thresholds, or an action.
-    if sentence.starts_with("Check: ") {
-        return sentence.len();
-    }
-    if let Some(action) = sentence.strip_prefix("Decide: ") {
-        return sentence.len() - action.len() + measure_imperative(action);
-    }
-    measure_imperative(sentence)
-}
-
-fn measure_imperative(sentence: &str) -> usize {
     let reason = REASON_MARKS.iter().filter_map(|mark| sentence.find(mark)).min();
     let proposal = sentence.get(..reason.unwrap_or(sentence.len())).unwrap_or_default();
     let mut words =

@@ -1,42 +1,35 @@
-//! Drafts of the summary from the record. Nothing is stored until a person accepts one.
+//! Drafts of the status, the impact and a conclusion. Nothing is stored until a person accepts one.
 //!
-//! A draft quotes causes, actions and tests whole, and adds only labels and citations, as in
+//! A draft quotes causes, findings, actions and verdicts whole, and adds only labels and citations, as in
 //! `Root cause: Release 4.2 leaks connections, so checkouts wait (H-1).` It is offered for a field
 //! that is empty, [stale](crate::rules::stale), or older than what the draft reports.
 
 use crate::id::AnyId;
 use crate::model::command::ReportField;
 use crate::model::event::Cite;
-use crate::model::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
-use crate::rules::action_status::{ActionStatus, judge_action, pending_actions};
+use crate::model::state::{Action, AuthoredText, Done, Hypothesis, State};
+use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::stale::{
-    Invalidation, Purpose, StaleSummary, check_action, check_live_summary, find_elimination,
-    list_invalidations,
-};
+use crate::rules::stale::{StaleSummary, check_live_summary};
 use crate::rules::steps::StepRole;
 use crate::rules::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
-use crate::rules::{backing_findings, explanations, is_candidate, list_disputes_of, root_causes};
+use crate::rules::{
+    backing_findings, explanations, list_disputes_of, list_done_actions, root_causes,
+};
 use crate::text::{citations, headline, lead, skip_cited_lines};
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
 
-/// How many eliminated hypotheses a drafted status names, latest first. The Hypotheses page has the
-/// others.
-const MAX_ELIMINATED: usize = 2;
 /// About two lines of the report's heading.
 const MAX_TITLE_CHARS: usize = 90;
 /// More citations than these would crowd the one sentence of a conclusion.
 const MAX_CITED_SUPPORT: usize = 3;
 const ROOT_CAUSE: &str = "Root cause";
-const NO_EXPLANATION: &str = "No hypothesis is leading.";
 
 /// Markdown for each field that is empty, stale, or older than what its draft reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drafts {
     pub impact: Option<String>,
     pub status: Option<String>,
-    pub next_step: Option<String>,
     /// Why the written texts are out of date.
     #[serde(default)]
     pub stale: StaleSummary,
@@ -57,11 +50,6 @@ struct Draft {
 }
 
 impl Draft {
-    /// A draft that is offered only for an empty or stale field.
-    fn filler(text: impl Into<String>) -> Self {
-        Self { text: text.into(), seq: 0 }
-    }
-
     fn join(self, next: Self) -> Self {
         Self { text: format!("{} {}", self.text, next.text), seq: self.seq.max(next.seq) }
     }
@@ -72,29 +60,15 @@ pub fn draft_summary(state: &State) -> Drafts {
     if state.past_onset().is_some() {
         return Drafts { stale, ..Drafts::default() };
     }
-    let retractions = RetractionImpact::of(state);
     let written_impact = state.impact.last().map(AsRef::as_ref);
     let written_status = state.stand.last().map(AsRef::as_ref);
-    let written_next_step = state.next_step();
-    let impact = Some(draft_final_impact(state))
-        .filter(|text| !text.is_empty())
-        .map(Draft::filler)
-        .or_else(|| written_impact.map(|_| Draft::filler("The impact is being reassessed.")));
-    let status = draft_status(state, &retractions, written_status)
-        .or_else(|| written_status.map(|_| Draft::filler(NO_EXPLANATION)));
-    let next_step = draft_next_step(state)
-        .or_else(|| written_next_step.map(|written| draft_follow_on(state, written)));
+    let impact = Some(draft_final_impact(state)).filter(|text| !text.is_empty());
+    let impact = impact.map(|text| Draft { text, seq: 0 });
     Drafts {
         impact: offer(impact, written_impact, stale.impact.as_deref()),
-        status: offer(status, written_status, stale.status.as_deref()),
-        next_step: offer(next_step, written_next_step, stale.next_step.as_deref()),
+        status: offer(draft_status(state), written_status, stale.status.as_deref()),
         stale,
     }
-}
-
-/// The impact according to the findings, whether or not somebody has written a statement.
-pub fn draft_impact_statement(state: &State) -> Option<String> {
-    Some(draft_impact(state, &RetractionImpact::of(state))?.text)
 }
 
 /// The impact until somebody has written one. It has every finding about the impact, because a written
@@ -110,49 +84,47 @@ pub(crate) fn draft_final_impact(state: &State) -> String {
     sentences.join(" ").trim_start().to_owned()
 }
 
-/// The root causes and the latest action, once the incident has a root cause.
-pub fn draft_resolution(state: &State) -> Option<String> {
-    if root_causes(state).is_empty() {
-        return None;
+/// The sentences in which a drafted status states the explanations and the doubts about them.
+pub(super) fn list_cause_quotes(state: &State) -> Vec<String> {
+    let retractions = RetractionImpact::of(state);
+    let describe = |hypothesis| describe_explanation(state, &retractions, hypothesis);
+    explanations(state).into_iter().flat_map(describe).collect()
+}
+
+/// The ways in which a drafted status states a done action, also with a verdict of an earlier time.
+pub(super) fn list_outcome_quotes(state: &State) -> Vec<String> {
+    let is_rebuilt = state.predates_editor();
+    let earlier = state.action_facts.quoted_verdicts.iter().filter(|_| !is_rebuilt);
+    let mut quotes = Vec::new();
+    // A rebuilt version printed every status about an action other than the latest.
+    let count = if is_rebuilt { 1 } else { usize::MAX };
+    for action in list_done_actions(state).into_iter().rev().take(count) {
+        let done = announce_action(action);
+        let verdicts =
+            list_verdict_wordings(state, action).into_iter().chain(earlier.clone().cloned());
+        quotes.extend(verdicts.map(|verdict| format!("{done} {verdict}")));
+        quotes.push(done);
     }
-    Some(draft_status(state, &RetractionImpact::of(state), None)?.text)
+    quotes
 }
 
-/// Whether `text` is today's draft of the status, or its first sentences, without any edit. Then it
-/// only quotes the explanation and the latest action, perhaps with the verdict of its own time.
-pub fn is_unedited_draft(state: &State, text: &str) -> bool {
-    let Some(draft) = draft_status(state, &RetractionImpact::of(state), None) else { return false };
-    let rest = draft.text.strip_prefix(remove_quoted_verdict(state, text));
-    rest.is_some_and(|rest| rest.is_empty() || (text.ends_with('.') && rest.starts_with(' ')))
-}
-
-/// The sentence with today's verdict on the latest action, if `text` ends with it as a draft does.
+/// Today's verdict on the latest action, if `text` has it as a draft does.
 pub(crate) fn find_quoted_verdict(state: &State, text: &str) -> Option<String> {
     let (action, _) = find_latest_done(state)?;
-    let (_, ending) = text.rsplit_once(&format!("Done: {} ", quote_action(action)))?;
-    (ending.strip_suffix('.')? == describe_verdict(state, action)).then(|| ending.to_owned())
+    let (_, ending) = text.rsplit_once(&format!("{} ", announce_action(action)))?;
+    list_verdict_wordings(state, action).into_iter().find(|verdict| ending.starts_with(verdict))
 }
 
-/// The verdict on `action` that `text` has from a draft, without its caveats.
+/// The verdict on `action` that `text` has from a draft, without its caveats and values.
 pub(crate) fn find_quoted_verdict_name<'a>(
     state: &'a State,
     text: &str,
     action: &Action,
 ) -> Option<&'a str> {
-    let (_, ending) = text.rsplit_once(&format!("Done: {} ", quote_action(action)))?;
+    let (_, ending) = text.rsplit_once(&format!("{} ", announce_action(action)))?;
     let mut verdicts = state.action_facts.quoted_verdicts.iter();
-    verdicts.find(|quoted| ending.starts_with(*quoted))?.trim_end_matches('.').split(" (").next()
-}
-
-/// The next step after an action that has no verdict yet.
-pub(crate) fn ask_whether_helped(action: &Action) -> String {
-    format!("Check whether “{}” helped ({}).", quote(&action.text), action.id)
-}
-
-fn remove_quoted_verdict<'a>(state: &State, text: &'a str) -> &'a str {
-    let verdicts = state.action_facts.quoted_verdicts.iter();
-    let mut starts = verdicts.filter_map(|verdict| text.strip_suffix(&format!(" {verdict}")));
-    starts.find(|start| start.ends_with(").") && !state.predates_editor()).unwrap_or(text)
+    let verdict = verdicts.find(|quoted| ending.starts_with(*quoted))?.split(". ").next()?;
+    verdict.trim_end_matches('.').split(" (").next()
 }
 
 /// The sentence that announces a hypothesis as the root cause.
@@ -272,7 +244,8 @@ pub fn quote_impact_findings(state: &State) -> impl Iterator<Item = String> {
 
 /// The first finding about the incident's impact, or else the first observed impact step, which holds
 /// whichever hypothesis is right.
-fn draft_impact(state: &State, retractions: &RetractionImpact) -> Option<Draft> {
+pub fn draft_impact_statement(state: &State) -> Option<String> {
+    let retractions = RetractionImpact::of(state);
     let others = state.hypotheses.values().map(AsRef::as_ref);
     let others = others.filter(|other: &&Hypothesis| !state.is_retracted(other.id));
     let hypotheses = explanations(state).into_iter().chain(others);
@@ -285,72 +258,49 @@ fn draft_impact(state: &State, retractions: &RetractionImpact) -> Option<Draft> 
             && citations(&step.text).into_iter().all(|(id, _)| is_sound(id))
     })?;
     let Some(finding) = step.finding.and_then(|id| state.findings.get(&id)) else {
-        return Some(Draft::filler(step.text));
+        return Some(step.text);
     };
     let text = if step.text.is_empty() { skip_cited_lines(&finding.text) } else { &step.text };
-    let disputes = describe_disputes(state, finding.id.into()).map(Draft::filler);
-    Some(disputes.fold(Draft::filler(cite(text, finding.id.into())), Draft::join))
+    let mut sentences = vec![cite(text, finding.id.into())];
+    sentences.extend(describe_disputes(state, finding.id.into()));
+    Some(sentences.join(" "))
 }
 
-/// The explanation, what was ruled out, and the outcome of the latest action.
-fn draft_status(
-    state: &State,
-    retractions: &RetractionImpact,
-    written: Option<&AuthoredText>,
-) -> Option<Draft> {
-    let best = explanations(state);
-    let mut parts: Vec<Draft> =
-        best.iter().map(|best| describe_explanation(state, retractions, best)).collect();
-    // Once there is an explanation, name only the eliminated hypotheses that the written status
-    // relied on.
-    let mut eliminated = if best.is_empty() {
-        let all = state.list_hypotheses().filter(|found| !state.is_retracted(found.id));
-        all.filter_map(|hypothesis| find_elimination(state, hypothesis)).collect()
-    } else {
-        written
-            .map(|written| list_invalidations(state, written, Purpose::Report))
-            .unwrap_or_default()
+/// The root causes and the outcome of the latest action. `None` without a cause or a verdict.
+fn draft_status(state: &State) -> Option<Draft> {
+    let retractions = RetractionImpact::of(state);
+    let causes = root_causes(state);
+    let describe = |cause: &&Hypothesis| {
+        let marked = cause.cause.as_ref().map(|(stamp, _)| stamp);
+        Draft {
+            text: describe_explanation(state, &retractions, cause).join(" "),
+            seq: state.find_conclusion(cause.id).or(marked).unwrap_or(&cause.noted).seq,
+        }
     };
-    eliminated.sort_by_key(|invalidation| Reverse(invalidation.stamp.seq));
-    let described =
-        eliminated.iter().filter_map(|invalidation| describe_elimination(state, invalidation));
-    parts.extend(described.take(MAX_ELIMINATED));
-    if best.is_empty() && !parts.is_empty() {
-        parts.push(Draft::filler(NO_EXPLANATION));
-    }
-    parts.extend(find_latest_done(state).map(|(action, done)| Draft {
-        text: format!("Done: {} {}.", quote_action(action), describe_verdict(state, action)),
-        seq: find_outcome_seq(action, done),
-    }));
-    parts.into_iter().reduce(Draft::join)
+    let latest = find_latest_done(state).filter(|(action, _)| {
+        !causes.is_empty() || judge_action(state, action).status != ActionStatus::NotMeasured
+    });
+    let outcome = latest.map(|(action, done)| {
+        let [verdict, _] = list_verdict_wordings(state, action);
+        let text = format!("{} {verdict}", announce_action(action));
+        Draft { text, seq: find_outcome_seq(action, done) }
+    });
+    causes.iter().map(describe).chain(outcome).reduce(Draft::join)
 }
 
+/// Whole sentences. Only a root cause is drafted, but a stored status can quote a leading hypothesis.
 fn describe_explanation(
     state: &State,
     retractions: &RetractionImpact,
     hypothesis: &Hypothesis,
-) -> Draft {
+) -> Vec<String> {
     let id = AnyId::from(hypothesis.id);
     let cause = Statement::of(state, hypothesis).cause;
     let label = if hypothesis.cause.is_some() { ROOT_CAUSE } else { "Leading hypothesis" };
     let mut sentences = vec![format!("{label}: {}", cite(&cause, id))];
-    let marked = hypothesis.cause.as_ref().map(|(stamp, _)| stamp);
-    let mut seq = state.find_conclusion(hypothesis.id).or(marked).unwrap_or(&hypothesis.noted).seq;
-    // Offer a new draft if the accepted one names another hypothesis, or if the steps have renamed
-    // this hypothesis.
-    if let Some(status) = state.stand.last().filter(|status| status.text.starts_with(label)) {
-        let named = status.cites.iter().find(|cite| matches!(cite.id, AnyId::HypothesisId(_)));
-        if named.is_some() && status.cites.iter().all(|cite| cite.id != id) {
-            seq = state.seq;
-        } else if let Some(edit) = &hypothesis.steps
-            && is_copy_of_finding(state, hypothesis)
-        {
-            seq = seq.max(edit.stamp.seq);
-        }
-    }
     sentences.extend(retractions.for_item(id).map(|warning| format!("{}.", warning.describe())));
     sentences.extend(describe_disputes(state, id));
-    Draft { text: sentences.join(" "), seq }
+    sentences
 }
 
 /// Each sentence cites its dispute, so that an accepted draft is out of date once that is settled.
@@ -360,66 +310,15 @@ fn describe_disputes(state: &State, item: AnyId) -> impl Iterator<Item = String>
     })
 }
 
-/// `None` unless the lapse is that of a hypothesis which is no longer a candidate.
-fn describe_elimination(state: &State, invalidation: &Invalidation<'_>) -> Option<Draft> {
-    let AnyId::HypothesisId(id) = invalidation.item else { return None };
-    let hypothesis = state.hypotheses.get(&id).filter(|found| !is_candidate(state, found))?;
-    let claim = quote(&Statement::of(state, hypothesis).cause);
-    Some(Draft {
-        text: format!("{}: “{claim}”.", invalidation.state_fact()),
-        seq: invalidation.stamp.seq,
-    })
+/// The verdict with the measured values, and without them.
+fn list_verdict_wordings(state: &State, action: &Action) -> [String; 2] {
+    let name = format!("{}.", describe_verdict(state, action));
+    let values = describe_values(state, action).map(|values| format!(" {values}"));
+    [format!("{name}{}", values.unwrap_or_default()), name]
 }
 
-/// The oldest pending action, or else an open test of the explanation.
-fn draft_next_step(state: &State) -> Option<Draft> {
-    if let Some(action) = pending_actions(state).next() {
-        let verb = if action.decided.is_some() { "" } else { "Decide: " };
-        let mut sentences = vec![format!("{verb}{}", quote_action(action))];
-        sentences.extend(check_action(state, action));
-        return Some(Draft { text: sentences.join(" "), seq: action.proposed.seq });
-    }
-    draft_test(state, &explanations(state))
-}
-
-fn draft_test(state: &State, hypotheses: &[&Hypothesis]) -> Option<Draft> {
-    let tests = hypotheses.iter().flat_map(|hypothesis| &hypothesis.refuters);
-    let mut questions = tests.filter_map(|test| state.questions.get(&test.question));
-    let test: &Question = questions.find(|question| state.is_open(question))?;
-    // A test is worded as an observation, which would read as bad news on its own.
-    let test = cite(&test.text, test.id.into());
-    Some(Draft::filler(format!("Check: this test could rule out the hypothesis: {test}")))
-}
-
-/// What replaces a written next step when no action is pending and the explanation has no open test.
-fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
-    if let Some((action, done)) = find_latest_done(state) {
-        let is_about_action = written.cites.iter().any(|cite| cite.id == action.id.into());
-        let verdict = judge_action(state, action);
-        let text = match verdict.status {
-            ActionStatus::Improved if verdict.is_better_but_failing() => {
-                format!("Check whether “{}” is enough ({}).", quote(&action.text), action.id)
-            }
-            ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
-            ActionStatus::NotMeasured | ActionStatus::Inconclusive => ask_whether_helped(action),
-            _ => "Propose another action.".to_owned(),
-        };
-        if is_about_action {
-            // Only an outcome makes a text that was written after the action obsolete.
-            return Draft { text, seq: find_outcome_seq(action, done) };
-        }
-        // After a recovery, a new root cause needs no further action.
-        if verdict.status == ActionStatus::Improved && done.recorded.seq > written.stamp.seq {
-            return Draft::filler(text);
-        }
-    }
-    if let Some(best) = explanations(state).first() {
-        let cause = quote(&Statement::of(state, best).cause);
-        return Draft::filler(format!("Propose an action that addresses “{cause}” ({}).", best.id));
-    }
-    let all = state.hypotheses.values().map(AsRef::as_ref);
-    let candidates: Vec<&Hypothesis> = all.filter(|found| is_candidate(state, found)).collect();
-    draft_test(state, &candidates).unwrap_or_else(|| Draft::filler("Look for another explanation."))
+fn describe_values(state: &State, action: &Action) -> Option<String> {
+    Some(judge_action(state, action).explain()?.without_rules().to_markup())
 }
 
 /// The action's status, with the time of an early reading instead of its length. No evidence
@@ -465,7 +364,9 @@ pub fn list_quotes(state: &State, cites: &[Cite]) -> Vec<String> {
                 texts.extend(state.steps(id).into_iter().map(|step| step.text));
             }
             AnyId::ActionId(id) => {
-                texts.extend(state.actions.get(&id).map(|action| action.text.clone()));
+                let Some(action) = state.actions.get(&id) else { continue };
+                texts.push(action.text.clone());
+                texts.extend(describe_values(state, action));
             }
             _ => {}
         }
@@ -473,8 +374,8 @@ pub fn list_quotes(state: &State, cites: &[Cite]) -> Vec<String> {
     texts.iter().map(|text| quote(text)).filter(|quoted| !quoted.is_empty()).collect()
 }
 
-fn quote_action(action: &Action) -> String {
-    cite(&action.text, action.id.into())
+fn announce_action(action: &Action) -> String {
+    format!("Done: {}", cite(&action.text, action.id.into()))
 }
 
 /// The whole text on one line, without its full stop and a closing citation.

@@ -1,89 +1,135 @@
-//! The three texts that a summary starts from, and the status that Inquest must not replace.
+//! Tells a person's own words in a status or summary from the sentences that only quote the record.
 //!
-//! The cause is the text of its hypothesis, the impact is the latest statement or else the findings
-//! about it, and the fix is the text of the actions that are named as one. Nothing here is stored.
+//! For example, of `Root cause: The pool leaks (H-1). No order was lost.` only the second sentence is
+//! somebody's own. Page one of the report has the first as a row.
 
-use crate::id::AnyId;
 use crate::model::authoring::SectionKey;
-use crate::model::event::Part;
+use crate::model::event::{Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{AuthoredText, State};
-use crate::rules::drafts::{cite, draft_final_impact, is_unedited_draft, quote_given_cause};
-use crate::rules::stale::{check_live_summary, check_summary};
+use crate::rules::drafts::{
+    cite, draft_final_impact, list_cause_quotes, list_outcome_quotes, quote_given_cause,
+};
+use crate::rules::stale::check_summary;
 use crate::rules::titles::Statement;
-use crate::rules::{are_fixes_drafted, find_relapse, list_done_actions, list_fixes, root_causes};
+use crate::rules::{explanations, find_relapse, list_done_actions, root_causes};
 use crate::text::skip_cited_lines;
 
-/// Markdown. A part that nobody has given is empty.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SummaryTexts {
-    pub causes: Vec<String>,
-    pub impact: String,
-    pub fixes: Vec<String>,
+/// The summary of an incident that was resolved without a cause and without a person's own summary.
+pub const UNKNOWN_CAUSE_TEXT: &str = "The cause is not known.";
+const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '…'];
+
+/// Whether `text` has only the sentences of a drafted status.
+fn is_unedited_draft(state: &State, text: &str) -> bool {
+    let quotes = [list_cause_quotes(state), list_outcome_quotes(state)].concat();
+    remove_sentences(text, &quotes).is_empty()
 }
 
-impl SummaryTexts {
-    /// Has only what a person has confirmed, so neither a leading hypothesis nor a likely fix. The
-    /// words that an author has typed into the report come first.
-    pub fn of(state: &State) -> Self {
-        let find_typed = |key| find_typed_paragraph(state, key);
-        let find_written = |part| section_text(state, part).map(str::to_owned);
-        let marked: Vec<String> = root_causes(state)
-            .into_iter()
-            .map(|cause| quote_item(&Statement::of(state, cause).cause, cause.id))
-            .collect();
-        let own_cause = find_typed(SectionKey::ROOT_CAUSE)
-            .or_else(|| find_written(Part::Hypotheses).filter(|_| marked.is_empty()));
-        let named = if are_fixes_drafted(state) { Vec::new() } else { list_fixes(state) };
-        let named = named.into_iter().map(|fix| quote_item(&fix.text, fix.id)).collect();
-        let own_fix = find_typed(SectionKey::FIX).or_else(|| find_written(Part::Actions));
-        let impact = find_typed(SectionKey::IMPACT).or_else(|| find_written(Part::Impact));
-        Self {
-            causes: own_cause.map_or(marked, |text| vec![text]),
-            impact: impact.unwrap_or_else(|| draft_final_impact(state)),
-            fixes: own_fix.map_or(named, |text| vec![text]),
-        }
+/// What a status or summary adds to the rows that this audience reads beneath it. May be empty.
+pub fn remove_repeated_rows(state: &State, text: &str, profile: Profile) -> String {
+    if is_unedited_draft(state, text) {
+        return String::new();
     }
-
-    /// One paragraph. The fix gets a label, because an action is usually worded as an instruction.
-    pub fn join(&self) -> String {
-        let fixes = self.fixes.iter().enumerate().map(|(index, fix)| match index {
-            0 => format!("Fix: {}", fix.trim()),
-            _ => fix.clone(),
-        });
-        let texts = self.causes.iter().cloned().chain([self.impact.clone()]).chain(fixes);
-        let sentences: Vec<String> = texts.filter_map(|text| end_sentence(&text)).collect();
-        sentences.join(" ")
+    if state.predates_editor() {
+        return text.to_owned();
     }
+    let outline = state.read_outline();
+    let is_printed = |key: &str| {
+        let is_shared = outline.find(&key.into()).is_some_and(|entry| entry.is_for_management);
+        state.follows_record(key) && (profile == Profile::Internal || is_shared)
+    };
+    let rows = [
+        (SectionKey::ROOT_CAUSE, list_cause_wordings(state)),
+        (SectionKey::IMPACT, list_impact_wordings(state)),
+        (SectionKey::FIX, list_fix_wordings(state)),
+    ];
+    let printed = rows.into_iter().filter(|(key, _)| is_printed(key));
+    let wordings = printed.flat_map(|(_, wordings)| wordings);
+    let repeats: Vec<String> = wordings.filter_map(|wording| end_sentence(&wording)).collect();
+    remove_sentences(text, &repeats)
 }
 
-/// The text of a hypothesis or action as a sentence that cites it.
-pub fn quote_item(text: &str, id: impl Into<AnyId>) -> String {
-    cite(text, id.into())
+fn list_cause_wordings(state: &State) -> Vec<String> {
+    let mut wordings = list_cause_quotes(state);
+    wordings.extend(quote_given_cause(state));
+    wordings.extend(section_text(state, Part::Hypotheses).map(str::to_owned));
+    for cause in root_causes(state) {
+        let text = Statement::of(state, cause).cause;
+        wordings.extend([cite(&text, cause.id.into()), text]);
+    }
+    wordings.extend(explanations(state).is_empty().then(|| UNKNOWN_CAUSE_TEXT.to_owned()));
+    wordings
+}
+
+fn list_impact_wordings(state: &State) -> Vec<String> {
+    let written = state.parts.get(&Part::Impact).or(state.impact.last());
+    vec![written.map_or_else(|| draft_final_impact(state), |written| written.text.clone())]
+}
+
+fn list_fix_wordings(state: &State) -> Vec<String> {
+    let mut wordings = list_outcome_quotes(state);
+    for action in list_done_actions(state) {
+        let cited = cite(&action.text, action.id.into());
+        wordings.extend([format!("Fix: {}", action.text), format!("Fix: {cited}"), cited]);
+    }
+    wordings
+}
+
+/// Removes each of the `passages` where it stands as whole sentences, and the longest of several.
+fn remove_sentences(text: &str, passages: &[String]) -> String {
+    let mut kept = String::new();
+    let mut rest = text.trim();
+    while !rest.is_empty() {
+        let endings = passages.iter().filter_map(|passage| rest.strip_prefix(passage.as_str()));
+        let whole = endings.filter(|ending| ending.chars().next().is_none_or(char::is_whitespace));
+        rest = match whole.min_by_key(|ending| ending.len()) {
+            Some(ending) => ending.trim_start(),
+            None => {
+                let (sentence, later) = split_first_sentence(rest);
+                kept.push_str(sentence);
+                later
+            }
+        };
+    }
+    kept.trim_end().to_owned()
+}
+
+/// The first part ends with the space that follows the sentence.
+fn split_first_sentence(text: &str) -> (&str, &str) {
+    let mut splits =
+        text.match_indices(char::is_whitespace).filter_map(|(at, _)| text.split_at_checked(at));
+    let later = splits.find(|(start, _)| start.ends_with(SENTENCE_ENDS));
+    let later = later.map_or("", |(_, later)| later.trim_start());
+    (text.strip_suffix(later).unwrap_or(text), later)
 }
 
 /// `None` for a blank text.
 fn end_sentence(text: &str) -> Option<String> {
     let text = text.trim();
-    let stop = if text.ends_with(['.', '!', '?', '…']) { "" } else { "." };
+    let stop = if text.ends_with(SENTENCE_ENDS) { "" } else { "." };
     (!text.is_empty()).then(|| format!("{text}{stop}"))
 }
 
 /// What follows the first paragraph of a section is its remarks and figures.
-fn find_typed_paragraph(state: &State, key: &str) -> Option<String> {
-    let text = state.read_section_edits(&key.into()).text?;
-    let first = text.split("\n\n").next().filter(|first| !first.is_empty())?;
-    (!state.is_section_removed(key)).then(|| first.to_owned())
+fn find_reported_impact(state: &State) -> Option<String> {
+    let typed = state.read_section_edits(&SectionKey::IMPACT.into()).text;
+    let typed = typed.filter(|_| !state.is_section_removed(SectionKey::IMPACT));
+    let first = typed.as_deref().and_then(|text| text.split("\n\n").next());
+    let text =
+        first.filter(|first| !first.is_empty()).or_else(|| section_text(state, Part::Impact));
+    text.map(str::to_owned)
 }
 
 /// What the dialog that resolves an incident offers as its impact. A written statement takes the
 /// place of the findings in the report, so it is followed by those that were recorded after it.
 pub fn draft_closing_impact(state: &State) -> String {
-    let Some(written) = state.impact.last() else { return SummaryTexts::of(state).impact };
+    let Some(written) = state.impact.last() else {
+        return find_reported_impact(state).unwrap_or_else(|| draft_final_impact(state));
+    };
     let later: Vec<String> = state
         .list_impact_findings()
         .filter(|finding| finding.recorded.seq > written.stamp.seq)
-        .map(|finding| quote_item(skip_cited_lines(&finding.text), finding.id))
+        .map(|finding| cite(skip_cited_lines(&finding.text), finding.id.into()))
         .collect();
     if later.is_empty() {
         return written.text.clone();
@@ -99,21 +145,12 @@ pub(crate) fn find_own_status(state: &State) -> Option<&AuthoredText> {
     (!is_quote && !is_unedited_draft(state, &status.text)).then_some(status.as_ref())
 }
 
-/// The status in somebody's own words, unless later events have made it untrue. The report's summary
-/// shows it, so resolving without a new summary keeps it.
+/// The status in somebody's own words, unless later events have made it untrue. Whoever resolves the
+/// incident may keep it as the summary.
 pub fn find_kept_status(state: &State) -> Option<&AuthoredText> {
     find_own_status(state).filter(|status| {
         check_summary(state).status.is_none()
             && find_relapse(state)
                 .is_none_or(|relapse| relapse.resumed.stamp.seq < status.stamp.seq)
     })
-}
-
-/// Whether the status was written after the last action and the last alert, and so can describe the end.
-pub fn has_closing_status(state: &State) -> bool {
-    let actions = list_done_actions(state).into_iter();
-    let done = actions.filter_map(|action| Some(action.done.as_ref()?.at));
-    let end = done.chain(state.find_all_resolved()).max();
-    state.stand.last().zip(end).is_some_and(|(status, end)| status.stamp.at > end)
-        && check_live_summary(state).status.is_none()
 }

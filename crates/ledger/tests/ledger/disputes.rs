@@ -4,8 +4,8 @@
 use crate::fixture::{Fixture, names, person};
 use ledger::id::{ActionId, AnyId, ContradictionId, FindingId, HypothesisId, ParagraphId};
 use ledger::model::command::{
-    ActionCommand, Command, FindingCommand, HypothesisCommand, NewRefuter, NoteCommand,
-    RetractionCommand,
+    ActionCommand, Command, FindingCommand, HypothesisChange, HypothesisCommand, NewRefuter,
+    NoteCommand, RetractionCommand,
 };
 use ledger::model::event::{Amendment, Profile};
 use ledger::rules::drafts::draft_summary;
@@ -96,7 +96,6 @@ fn read_places(fixture: &Fixture) -> Vec<String> {
     vec![
         read_flag(F1.into()),
         read_flag(H1.into()),
-        draft_summary(state).status.unwrap_or_default(),
         list_printed(fixture, Profile::Internal).concat(),
         list_printed(fixture, Profile::Management).concat(),
     ]
@@ -160,6 +159,8 @@ fn the_author_upholds_only_with_evidence_and_can_then_be_disputed_again() {
 #[test]
 fn an_accepted_status_is_out_of_date_when_a_dispute_begins_and_when_it_ends() {
     let mut fixture = explained();
+    let conclusion = HypothesisChange::Conclude { text: "The cache is full.".into() };
+    fixture.execute(&person("max"), Command::Hypothesis(HypothesisCommand::Change(H1, conclusion)));
     for (change, expected) in
         [(dispute(), "F-1 was disputed"), (uphold("It holds."), "X-1 was settled")]
     {

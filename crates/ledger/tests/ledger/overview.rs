@@ -67,23 +67,19 @@ fn a_draft_follows_the_record_until_a_person_writes_something_newer() {
     for command in [Command::write_steps(HypothesisId(1), &steps), Command::Action(propose)] {
         fixture.execute(&person("carla"), command);
     }
-    let cause = "Leading hypothesis: Release 4.2 of the indexer fills the disk (H-1).";
     let drafts = draft_summary(&fixture.state);
     assert_eq!(drafts.impact, Some(format!("Half of the uploads fail ({finding}).")));
-    assert_eq!(drafts.status.as_deref(), Some(cause));
-    assert_eq!(drafts.next_step.as_deref(), Some("Decide: Roll back (A-1)."));
+    assert_eq!(drafts.status, None);
 
     fixture.execute(
         &person("carla"),
         Command::Note(NoteCommand::WriteStatus { text: "Looking.".into() }),
     );
-    assert_eq!(draft_summary(&fixture.state).status, None);
     let (text, by, how) = Default::default();
     let done = ActionCommand::Done { action: Some(action), text, by, at: fixture.now, how };
-    let report = report_outcome(action, Some(StatedOutcome::NoEffect));
-    for command in [Command::Action(done), report] {
-        fixture.execute(&person("carla"), command);
-    }
-    let status = format!("{cause} Done: Roll back (A-1). No effect (reported, not measured).");
+    fixture.execute(&person("carla"), Command::Action(done));
+    assert_eq!(draft_summary(&fixture.state).status, None);
+    fixture.execute(&person("carla"), report_outcome(action, Some(StatedOutcome::NoEffect)));
+    let status = "Done: Roll back (A-1). No effect (reported, not measured).".to_owned();
     assert_eq!(draft_summary(&fixture.state).status, Some(status));
 }

@@ -4,13 +4,13 @@ use crate::fixture::{Fixture, START, names, person, record, report_outcome};
 use crate::steps::investigated;
 use evidence::reading::Outcome;
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
+use ledger::model::authoring::ReportEdit;
 use ledger::model::command::{
     ActionCommand, Command, FindingCommand, HypothesisChange, HypothesisCommand, IncidentCommand,
     NewRefuter, NoteCommand, ReportCommand, ReportField, RetractionCommand,
 };
 use ledger::model::event::{IncidentState, Observed, Part, Profile, StatedOutcome};
 use ledger::model::publication::Appendix;
-use ledger::rules::drafts::draft_resolution;
 use ledger::rules::steps::{Step, StepRole};
 use report::model::{Content, Report, ReportStep, VerdictRow};
 use report::{CustomerStatus, NumberPoints, build_report, draft_for_customers};
@@ -42,6 +42,13 @@ fn mark_root_cause(fixture: &mut Fixture) {
             text,
         }),
     );
+}
+
+fn record_support(fixture: &mut Fixture, text: &str) -> FindingId {
+    let finding = fixture.record_finding(text);
+    let link = HypothesisCommand::Change(H1, HypothesisChange::Support(finding));
+    coordinate(fixture, Command::Hypothesis(link));
+    finding
 }
 
 fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
@@ -202,18 +209,75 @@ fn a_status_is_shown_only_while_it_is_current() {
 }
 
 #[test]
-fn a_summary_that_only_repeats_the_rows_is_left_out_but_an_edited_one_is_whole() {
+fn no_audience_gets_a_summary_that_repeats_the_rows_beneath_it() {
+    let cause = "Release 4.2 of the indexer fills the disk (H-1).";
+    for repeats in [
+        format!("Root cause: {cause}"),
+        format!("{cause} Uploads failed. Fix: Roll back (A-1)."),
+        format!("Root cause: {cause} Done: Roll back (A-1). Helped (reported, not measured)."),
+    ] {
+        let mut fixture = investigated();
+        mark_root_cause(&mut fixture);
+        record_action(&mut fixture, "Roll back.", "improved");
+        let impact = NoteCommand::WriteImpact { text: "Uploads failed".into() };
+        coordinate(&mut fixture, Command::Note(impact));
+        let text = format!("No data was lost. {repeats} We apologize.");
+        coordinate(
+            &mut fixture,
+            Command::Report(ReportCommand::Write { part: Part::Summary, text }),
+        );
+        for profile in [Profile::Internal, Profile::Management] {
+            let report = build(&fixture, profile, &[]);
+            let summary = report.texts().next().expect("a summary");
+            assert_eq!(summary.0, "No data was lost. We apologize.", "{repeats}");
+        }
+    }
+}
+
+#[test]
+fn a_summary_keeps_what_only_a_removed_row_would_say() {
+    let mut fixture = Fixture::open();
+    let text = "Uploads failed.";
+    coordinate(&mut fixture, Command::Note(NoteCommand::WriteImpact { text: text.into() }));
+    coordinate(&mut fixture, Command::Note(NoteCommand::WriteStatus { text: text.into() }));
+    assert_eq!(count_mentions(&build_internal(&fixture), text), 1);
+    let remove = ReportEdit::Include { section: "impact".into(), is_included: false };
+    coordinate(&mut fixture, remove.to_command());
+    assert_eq!(list_rows(&build_internal(&fixture))[0], "Status: Uploads failed.");
+}
+
+#[test]
+fn the_story_has_the_trigger_and_then_the_support_by_the_time_that_it_is_about() {
     let mut fixture = investigated();
+    record_support(&mut fixture, "Old segments are kept.");
+    record_support(&mut fixture, "Writes failed at 12:55.");
+    record_support(&mut fixture, "Usage began to grow at 12:41.");
+    let retracted = record_support(&mut fixture, "The log doubled at 12:45.");
+    retract(&mut fixture, retracted, EvidenceId(2));
+    let impact = fixture.record_finding("Uploads were refused.");
+    let mark = FindingCommand::MarkImpact { finding: impact, describes_impact: true };
+    coordinate(&mut fixture, Command::Finding(mark));
+    let steps = [
+        Step::new(StepRole::Trigger, Some(START.plus_secs(-1_200)), None, "The release went out."),
+        Step::new(StepRole::Cause, Some(START.plus_secs(-600)), Some(F1), ""),
+    ];
+    coordinate(&mut fixture, Command::write_steps(H1, &steps));
     mark_root_cause(&mut fixture);
-    let summary = draft_resolution(&fixture.state).expect("a draft");
-    coordinate(
-        &mut fixture,
-        Command::Incident(IncidentCommand::Resolve { summary: summary.clone(), at: None }),
-    );
-    assert_eq!(count_mentions(&build_internal(&fixture), "indexer fills the disk"), 1);
-    let text = format!("{summary} No data was lost.");
-    coordinate(&mut fixture, Command::Report(ReportCommand::Write { part: Part::Summary, text }));
-    assert_eq!(count_mentions(&build_internal(&fixture), "No data was lost."), 1);
+    let report = build_internal(&fixture);
+    let story = list_steps(&report);
+    let expected = [
+        "The release went out",
+        "Usage began",
+        "The disk is full",
+        "Writes failed",
+        "Old segments",
+    ];
+    assert_eq!(story.len(), expected.len(), "{story:?}");
+    for (step, start) in story.iter().zip(expected) {
+        assert!(step.text.0.starts_with(start), "{story:?}");
+    }
+    assert!(story.iter().skip(1).all(|step| !ledger::text::citations(&step.text.0).is_empty()));
+    assert_eq!(count_mentions(&report, "Uploads were refused"), 1);
 }
 
 #[test]

@@ -42,9 +42,11 @@ proptest! {
         let mut fixture = Fixture::open();
         let finding = fixture.record_finding("It fits.");
         let propose = ActionCommand::Propose { text: action.clone(), how: "".into(), effect: None };
+        let conclusion = HypothesisChange::Conclude { text: cause.clone() };
         for command in [
             Command::Hypothesis(HypothesisCommand::NoteHunch { text: cause.clone() }),
             Command::Hypothesis(HypothesisCommand::Change(HypothesisId(1), HypothesisChange::Support(finding))),
+            Command::Hypothesis(HypothesisCommand::Change(HypothesisId(1), conclusion)),
             Command::Action(propose),
         ] {
             fixture.execute(&person("max"), command);
@@ -53,11 +55,10 @@ proptest! {
         prop_assert!(is_whole_or_marked(&hypothesis_summaries(state)[0].title, &cause));
         let names = crate::fixture::names();
         prop_assert!(is_whole_or_marked(&action_summaries(state, &names)[0].title, &action));
-        let drafts = draft_summary(state);
-        let (status, next_step) = (drafts.status.expect("a draft"), drafts.next_step.expect("a draft"));
-        prop_assert!(status.contains(&cause) && next_step.contains(&action));
+        let status = draft_summary(state).status.expect("a draft");
+        prop_assert!(status.contains(&cause));
         fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteStatus { text: status }));
-        let plan = IncidentCommand::SetNextStep { text: next_step };
+        let plan = IncidentCommand::SetNextStep { text: action.clone() };
         fixture.execute(&person("carla"), Command::Incident(plan));
         let chat = chat_copy(&fixture.state, &"any".into(), "https://inquest.example");
         prop_assert!(chat.contains(&cause) && chat.contains(&action), "{chat}");

@@ -21,6 +21,7 @@ use views::note_feed::build_feed;
 
 const H1: HypothesisId = HypothesisId(1);
 const A1: ActionId = ActionId(1);
+const LEADING: &str = "Leading hypothesis: Release 4.2 of the indexer fills the disk (H-1).";
 const RULED_OUT: &str = "H-1 was ruled out on 10 Sep 13:00 UTC.";
 
 fn coordinate(fixture: &mut Fixture, command: Command) {
@@ -39,6 +40,11 @@ fn accept_status(fixture: &mut Fixture) -> String {
     let draft = draft_summary(&fixture.state).status.expect("a draft");
     write_status(fixture, &draft);
     draft
+}
+
+fn conclude(fixture: &mut Fixture, text: &str) {
+    let change = HypothesisChange::Conclude { text: text.into() };
+    fixture.execute(&person("max"), Command::Hypothesis(HypothesisCommand::Change(H1, change)));
 }
 
 fn rule_out_first(fixture: &mut Fixture) {
@@ -90,9 +96,9 @@ fn copy_for_chat(fixture: &Fixture) -> String {
 }
 
 #[test]
-fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepted() {
+fn a_status_whose_hypothesis_is_ruled_out_says_so_until_somebody_replaces_it() {
     let mut fixture = investigated();
-    accept_status(&mut fixture);
+    write_status(&mut fixture, LEADING);
     assert_eq!(check_summary(&fixture.state), StaleSummary::default());
     rule_out_first(&mut fixture);
     assert_eq!(check_summary(&fixture.state).status.as_deref(), Some(RULED_OUT));
@@ -104,11 +110,8 @@ fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepte
     assert!(!chat.contains("Leading"), "{chat}");
     let brief = format!("{:?}", brief_with_names(&fixture.state, &Names::default()));
     assert!(brief.contains("**Out of date:** “Release 4"), "{brief}");
-    assert_eq!(
-        accept_status(&mut fixture),
-        "H-1 was ruled out: “Release 4.2 of the indexer fills the disk”. \
-         H-2 was ruled out: “The mailer upgrade saturates the network”. No hypothesis is leading."
-    );
+    assert_eq!(draft_summary(&fixture.state).status, None);
+    write_status(&mut fixture, "We have no suspect.");
     let drafts = draft_summary(&fixture.state);
     assert_eq!((drafts.status, drafts.stale.status), (None, None));
 }
@@ -152,7 +155,7 @@ fn a_status_that_calls_a_hypothesis_ruled_out_is_stale_once_that_is_disputed() {
 #[test]
 fn a_superseded_hypothesis_makes_its_status_stale() {
     let mut fixture = investigated();
-    accept_status(&mut fixture);
+    write_status(&mut fixture, LEADING);
     coordinate(
         &mut fixture,
         Command::Hypothesis(HypothesisCommand::NoteHunch {
@@ -176,27 +179,18 @@ fn a_superseded_hypothesis_makes_its_status_stale() {
 }
 
 #[test]
-fn a_next_step_follows_its_action_from_the_decision_to_the_outcome() {
+fn a_next_step_is_stale_once_its_action_is_decided_or_done() {
     let mut fixture = investigated();
     propose(&mut fixture, "Roll back, and then empty the disk.");
-    let mut accept_after = |change: fn(&mut Fixture)| {
-        change(&mut fixture);
-        let drafts = draft_summary(&fixture.state);
-        let draft = drafts.next_step.expect("a draft");
-        write_next_step(&mut fixture, &draft);
-        assert_eq!(check_summary(&fixture.state).next_step, None, "{draft}");
-        format!("{} | {draft}", drafts.stale.next_step.unwrap_or_default())
-    };
-    assert_eq!(accept_after(|_| {}), " | Decide: Roll back, and then empty the disk (A-1).");
-    assert_eq!(
-        accept_after(|fixture| decide(fixture, true)),
-        "A-1 was approved on 10 Sep 13:00 UTC. | Roll back, and then empty the disk (A-1)."
-    );
-    assert_eq!(
-        accept_after(finish),
-        "A-1 was done on 10 Sep 13:00 UTC. | \
-         Check whether “Roll back, and then empty the disk” helped (A-1)."
-    );
+    write_next_step(&mut fixture, "Decide on A-1.");
+    decide(&mut fixture, true);
+    let warning = check_summary(&fixture.state).next_step;
+    assert_eq!(warning.as_deref(), Some("A-1 was approved on 10 Sep 13:00 UTC."));
+    write_next_step(&mut fixture, "Max does A-1.");
+    assert_eq!(check_summary(&fixture.state).next_step, None);
+    finish(&mut fixture);
+    let warning = check_summary(&fixture.state).next_step;
+    assert_eq!(warning.as_deref(), Some("A-1 was done on 10 Sep 13:00 UTC."));
 }
 
 #[test]
@@ -231,8 +225,6 @@ fn a_next_step_is_stale_once_its_question_is_answered() {
             refuters: vec![test],
         }),
     );
-    let draft = "Check: this test could rule out the hypothesis: It was full before (Q-3).";
-    assert_eq!(draft_summary(&fixture.state).next_step.as_deref(), Some(draft));
     write_next_step(&mut fixture, "Check Q-3.");
     let evidence = vec![fixture.run_query(evidence::reading::Outcome::Value, "9")];
     let text = "It was not.".to_owned();
@@ -245,9 +237,6 @@ fn a_next_step_is_stale_once_its_question_is_answered() {
     fixture.execute(&person("max"), answer);
     let drafts = draft_summary(&fixture.state);
     assert_eq!(drafts.stale.next_step.as_deref(), Some("Q-3 was answered on 10 Sep 13:00 UTC."));
-    let next_step =
-        "Propose an action that addresses “Release 4.2 of the indexer fills the disk” (H-1).";
-    assert_eq!(drafts.next_step.as_deref(), Some(next_step));
 }
 
 #[test]
@@ -266,45 +255,20 @@ fn an_action_and_the_step_that_calls_for_it_share_the_warning_until_it_is_approv
 }
 
 #[test]
-fn a_later_step_changes_neither_the_title_nor_the_status() {
+fn a_later_step_does_not_change_the_title() {
     let trigger = (StepRole::Trigger, "The flag was enabled.");
     let cause = (StepRole::Cause, "The consumer retries each record.");
     let fixture = explain(&[trigger, cause]);
     assert_eq!(hypothesis_summaries(&fixture.state)[0].title, "The flag was enabled.");
-    let expected = "Leading hypothesis: The flag was enabled (H-1).".to_owned();
-    assert_eq!(draft_summary(&fixture.state).status, Some(expected));
 }
 
 #[test]
-fn what_a_person_wrote_remains_the_title_and_the_accepted_status_is_not_drafted_again() {
+fn what_a_person_wrote_remains_the_title() {
     let mut fixture = investigated();
-    accept_status(&mut fixture);
     add_step(&mut fixture, StepRole::Trigger, "It was deployed.");
     add_step(&mut fixture, StepRole::Cause, "It keeps old segments. (E-1)");
     let title = &hypothesis_summaries(&fixture.state)[0].title;
     assert_eq!(title, "Release 4.2 of the indexer fills the disk.");
-    assert_eq!(draft_summary(&fixture.state).status, None);
-}
-
-#[test]
-fn an_accepted_status_is_drafted_again_when_another_hypothesis_takes_the_lead() {
-    let mut fixture = explain(&[(StepRole::Cause, "The disk is full.")]);
-    coordinate(
-        &mut fixture,
-        Command::Hypothesis(HypothesisCommand::NoteHunch { text: "The network is slow.".into() }),
-    );
-    accept_status(&mut fixture);
-    for text in ["Pings are slow.", "Packets are lost."] {
-        let finding = fixture.record_finding(text);
-        coordinate(
-            &mut fixture,
-            Command::Hypothesis(HypothesisCommand::Change(
-                HypothesisId(2),
-                HypothesisChange::Support(finding),
-            )),
-        );
-    }
-    assert_eq!(accept_status(&mut fixture), "Leading hypothesis: The network is slow (H-2).");
 }
 
 #[test]
@@ -317,18 +281,19 @@ fn the_numbers_that_a_draft_quotes_are_not_called_uncited_but_added_ones_are() {
         let lints = lint(&fixture.state);
         lints.iter().filter(|point| matches!(point, Lint::UncitedNumber { .. })).count()
     };
+    conclude(&mut fixture, "The pool has 8 connections. Each leak takes 1 of them.");
+    let others = count_uncited(&fixture);
     let draft = accept_status(&mut fixture);
-    assert_eq!(count_uncited(&fixture), 0, "{draft}");
+    assert_eq!(count_uncited(&fixture), others, "{draft}");
     write_status(&mut fixture, &format!("{draft} We lost 500 orders."));
-    assert_ne!(count_uncited(&fixture), 0);
+    assert!(count_uncited(&fixture) > others);
 }
 
 #[test]
 fn a_closing_citation_of_a_line_shares_its_parentheses() {
     let mut fixture = investigated();
-    propose(&mut fixture, "Roll back (E-1:14).");
-    let next_step = draft_summary(&fixture.state).next_step;
-    assert_eq!(next_step.as_deref(), Some("Decide: Roll back (E-1:14, A-1)."));
+    conclude(&mut fixture, "The disk is full (E-1:14).");
+    assert_eq!(accept_status(&mut fixture), "Root cause: The disk is full (E-1:14, H-1).");
 }
 
 #[test]

@@ -1,41 +1,46 @@
 //! The steps of an explanation, each with one proof.
 //!
-//! Written steps are shown as they are, except retracted ones, which go to "Ruled out".
-//! Without any, the account is the findings that somebody tied to the cause, in order of time and
-//! without roles, or else the timeline entries that relate to it.
+//! Written steps keep their order, and retracted ones go to "Ruled out". The other findings that
+//! somebody tied to the cause follow the trigger in order of time, without roles, unless page one or
+//! "Ruled out" has their words. Without either, the account is the timeline entries that relate to it.
 //! Without a cause, it is the findings that matter most.
 //!
 //! For example, a hypothesis without steps cites a diff, and the answer to its passed test cites the
 //! finding F-6. Its account is F-6 with its proof, followed by the diff.
 
 use super::retractions::Retractions;
+use crate::figures::is_over_time;
 use crate::findings::active_findings;
 use crate::format::cite;
 use crate::model::{Content, PlacedProof, ReportStep, Tag, TagTone};
 use crate::references::place_proof;
 use crate::sections::prose;
+use crate::summary::quotes_as_impact;
 use crate::timeline::TimeFormat;
 use crate::wording::{cite_remaining, count_of, to_sentence};
+use evidence::time::{Micros, TimeContext};
 use ledger::claim::{CitedEvidence, Claim};
 use ledger::id::{AnyId, EvidenceId, FindingId};
 use ledger::model::actor::Names;
 use ledger::model::event::{Occurred, Profile};
 use ledger::model::state::{Finding, Hypothesis, State};
 use ledger::rules::retraction_impact::RetractionImpact;
-use ledger::rules::steps::Step;
 use ledger::rules::steps::claims::{claim_of_finding, claim_of_text};
 use ledger::rules::steps::rows::{StepRow, list_shown_steps, list_steps};
 use ledger::rules::steps::trigger::find_step_time;
+use ledger::rules::steps::{Step, StepRole};
+use ledger::rules::titles::Statement;
 use ledger::rules::{TestResult, evidence_behind, find_dispute, supporting_findings, test_result};
 use ledger::text::{Prose, citations, escape_markdown, single_line};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use views::proof::{MAX_STEP_HEIGHT, ProofRequest};
 
-/// The findings that stand in for steps. This many proofs fill a page.
+/// Findings are added to the trigger until there are this many steps, whose proofs fill a page.
 const MAX_FINDINGS: usize = 5;
 /// A hypothesis typically cites a cause and its effect. Page one has the numbers of all it cites.
 const MAX_OWN_PROOFS: usize = 2;
+const LINKED: &str = "linked to it";
 
 /// The whole text of a written step, with citations of all its evidence. If it has no text, its
 /// finding's title or text stands in.
@@ -47,6 +52,13 @@ pub(crate) fn quote_step(state: &State, step: &Step, row: &StepRow) -> String {
         _ => single_line(&step.text),
     };
     cite_remaining(state, &text, row.evidence.iter().map(|(id, _)| *id))
+}
+
+/// A step, and which findings come before it.
+struct OrderedStep {
+    step: ReportStep,
+    /// A finding about an earlier time does. `None` if none does.
+    at: Option<Micros>,
 }
 
 pub(super) struct StepWriter<'a> {
@@ -70,18 +82,22 @@ impl<'a> StepWriter<'a> {
         &self.quoted
     }
 
-    pub fn explain(&mut self, cause: &Hypothesis) -> Vec<Content> {
+    /// Leaves out `reasons`, which appear with the causes that they ruled out.
+    pub fn explain(&mut self, cause: &Hypothesis, reasons: &BTreeSet<FindingId>) -> Vec<Content> {
         let state = self.state;
-        if state.steps(cause.id).iter().any(|step| !step.is_retracted(state)) {
-            return vec![Content::Steps(self.list_written_steps(cause))];
-        }
         let mut findings = list_support(state, cause);
+        findings.retain(|finding| state.predates_editor() || !reasons.contains(&finding.id));
+        if state.steps(cause.id).iter().any(|step| !step.is_retracted(state)) {
+            findings.retain(|finding| adds_to_steps(state, cause, finding));
+            findings.retain(|finding| self.used.insert(finding.id));
+            return self.tell_story(cause, findings);
+        }
         findings.retain(|finding| self.used.insert(finding.id));
         let own_proofs = self.prove_hypothesis(cause, &findings);
         let mut content = if findings.is_empty() && state.steps(cause.id).is_empty() {
             self.list_related_entries(cause)
         } else {
-            self.list_findings(findings, "linked to it")
+            self.list_findings(findings, LINKED)
         };
         content.extend(own_proofs);
         content
@@ -109,25 +125,63 @@ impl<'a> StepWriter<'a> {
         seen.filter_map(|claim| self.place(claim)).map(Content::Proof).collect()
     }
 
-    fn list_written_steps(&mut self, cause: &Hypothesis) -> Vec<ReportStep> {
+    /// The written steps, with the first few `findings` among them. It counts the rest.
+    fn tell_story(&mut self, cause: &Hypothesis, mut findings: Vec<&Finding>) -> Vec<Content> {
         let state = self.state;
-        let written = list_shown_steps(state, cause.id);
-        let rows = list_steps(state, cause);
-        let time_of = |step: &Step| find_step_time(state, step).map(TimeFormat::to_occurred);
+        let mut written = state.steps(cause.id);
+        written.retain(|step| !step.is_retracted(state));
+        let taken = written.iter().filter(|step| step.role != StepRole::Trigger).count();
+        let others = findings.split_off(findings.len().min(MAX_FINDINGS.saturating_sub(taken)));
+        let times = written.iter().filter_map(|step| find_step_time(state, step));
         // An incident that was opened on a later day spans several, so its steps need their day.
-        let opened =
-            state.incident.iter().map(|incident| TimeFormat::to_occurred(incident.opened.at));
-        let format = TimeFormat::choose(state, written.iter().filter_map(time_of).chain(opened));
+        let opened = state.incident.iter().map(|incident| incident.opened.at);
+        let occurrences = findings.iter().filter_map(|finding| find_occurrence(state, finding));
+        let times = times.chain(opened).map(TimeFormat::to_occurred).chain(occurrences);
+        let format = TimeFormat::choose(state, times);
+        let mut story = self.list_written_steps(cause, &format);
+        for finding in findings {
+            let at = Some(find_time(state, finding));
+            let mut step = self.describe_finding(finding, &format);
+            // Two logs can quote different lines, whereas a second chart of a result repeats the first.
+            let mut evidence = evidence_behind(state, &finding.cites).into_iter();
+            let is_fallback = evidence.all(|id| is_over_time(state, id));
+            step.proof = step.proof.map(|proof| PlacedProof { is_fallback, ..proof });
+            let position = story.iter().position(|later| later.at > at).unwrap_or(story.len());
+            story.insert(position, OrderedStep { step, at });
+        }
+        let steps = Content::Steps(story.into_iter().map(|ordered| ordered.step).collect());
+        std::iter::once(steps).chain(count_others(others.len(), LINKED)).collect()
+    }
+
+    fn list_written_steps(&mut self, cause: &Hypothesis, format: &TimeFormat) -> Vec<OrderedStep> {
+        let state = self.state;
+        let (own, shown) = (state.steps(cause.id), list_shown_steps(state, cause.id));
+        let rows = list_steps(state, cause);
         let mut steps = Vec::new();
-        for (step, row) in written.iter().zip(&rows).filter(|(_, row)| !row.is_retracted) {
+        for (step, row) in shown.iter().zip(&rows).filter(|(_, row)| !row.is_retracted) {
+            if let Some(finding) = step.finding.and_then(|id| state.findings.get(&id))
+                && !own.contains(step)
+                && !state.predates_editor()
+                && quotes_as_impact(state, finding)
+            {
+                self.quoted.insert(finding.id);
+                continue;
+            }
             let mut described =
                 self.describe(quote_step(state, step, row), row.claim(), list_doubts(state, row));
             let has_own_words =
                 |id: &FindingId| !step.text.is_empty() || state.title(*id).is_some();
             self.quoted.extend(step.finding.filter(|id| !has_own_words(id)));
             described.role.clone_from(&row.label);
-            described.time = time_of(step).map(|time| format.format(time)).unwrap_or_default();
-            steps.push(described);
+            let time = find_step_time(state, step);
+            described.time =
+                time.map(|at| format.format(TimeFormat::to_occurred(at))).unwrap_or_default();
+            let at = match step.role {
+                StepRole::Trigger => None,
+                StepRole::Impact => time.or(Some(Micros(i64::MAX))),
+                _ => time,
+            };
+            steps.push(OrderedStep { step: described, at });
         }
         steps
     }
@@ -148,26 +202,19 @@ impl<'a> StepWriter<'a> {
         claim.evidence.iter().take(MAX_OWN_PROOFS).filter_map(prove).map(Content::Proof).collect()
     }
 
-    /// Shows the first few `findings` in order of time, and counts the rest. `described` ends that
-    /// count, as "on record" does in "2 more findings are on record".
+    /// Shows the first few `findings` in order of time, and counts the rest.
     fn list_findings(&mut self, mut findings: Vec<&Finding>, described: &str) -> Vec<Content> {
         let state = self.state;
         let others = findings.split_off(findings.len().min(MAX_FINDINGS));
         if findings.is_empty() {
             return Vec::new();
         }
-        findings.sort_by_cached_key(|finding| {
-            find_occurrence(state, finding).map_or(finding.recorded.at, |occurred| occurred.at)
-        });
+        findings.sort_by_cached_key(|finding| find_time(state, finding));
         let times = findings.iter().filter_map(|finding| find_occurrence(state, finding));
         let format = TimeFormat::choose(state, times);
         let steps = findings.into_iter().map(|finding| self.describe_finding(finding, &format));
-        let mut content = vec![Content::Steps(steps.collect())];
-        if !others.is_empty() {
-            let count = count_of(others.len(), "more finding is", "more findings are");
-            content.push(Content::Block(prose(format!("{count} {described}."))));
-        }
-        content
+        let steps = Content::Steps(steps.collect());
+        std::iter::once(steps).chain(count_others(others.len(), described)).collect()
     }
 
     fn describe_finding(&mut self, finding: &Finding, format: &TimeFormat) -> ReportStep {
@@ -240,6 +287,21 @@ impl<'a> StepWriter<'a> {
     }
 }
 
+/// `described` ends the sentence, as "on record" does in "2 more findings are on record".
+fn count_others(count: usize, described: &str) -> Option<Content> {
+    let others = count_of(count, "more finding is", "more findings are");
+    (count > 0).then(|| Content::Block(prose(format!("{others} {described}."))))
+}
+
+/// Whether no written step cites the finding, and page one does not have its words.
+fn adds_to_steps(state: &State, cause: &Hypothesis, finding: &Finding) -> bool {
+    let mut cites = cause.steps.iter().flat_map(|steps| &steps.cites);
+    !state.predates_editor()
+        && !finding.describes_impact
+        && cites.all(|cite| cite.id != AnyId::from(finding.id))
+        && Statement::of(state, cause).finding != Some(finding.id)
+}
+
 fn tag_dependency() -> Tag {
     Tag::new("Depends on a retracted claim", TagTone::Bad)
 }
@@ -280,6 +342,19 @@ fn list_support<'a>(state: &'a State, cause: &Hypothesis) -> Vec<&'a Finding> {
         }
     }
     findings
+}
+
+/// What orders a finding: the time of its timeline entry, or else the one time that its text gives, or
+/// else when it was recorded.
+fn find_time(state: &State, finding: &Finding) -> Micros {
+    let recorded = finding.recorded.at;
+    let find_mentioned = || {
+        let times = state.anchor_times(TimeContext::new(recorded)).near_onset();
+        let mentioned = times.find_mentioned_time(&finding.text);
+        mentioned.filter(|at| *at <= recorded && !state.predates_editor())
+    };
+    let occurred = find_occurrence(state, finding).map(|occurred| occurred.at);
+    occurred.or_else(find_mentioned).unwrap_or(recorded)
 }
 
 /// The time of the one timeline entry that cites the finding, or the same line of evidence. When a

@@ -199,7 +199,9 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     }
     let written = list_shown_steps(state, cause.id);
     let steps = written.iter().filter(|step| !step.is_retracted(state)).count();
-    if steps > 1 && profile == Profile::Internal && state.follows_record(SectionKey::STEPS) {
+    // In any later version, the story has findings among its steps.
+    let has_only_steps = state.predates_editor() && state.follows_record(SectionKey::STEPS);
+    if steps > 1 && profile == Profile::Internal && has_only_steps {
         remarks.push(format!("Explained in {steps} steps."));
     }
     remarks.push(describe_tests(state, cause));

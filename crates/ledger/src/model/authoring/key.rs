@@ -48,7 +48,7 @@ impl Standard {
 /// In the order of a new draft.
 pub(super) const STANDARD: [Standard; 24] = [
     Standard::new(SectionKey::SUMMARY, "Summary", Layout::Untitled)
-        .asking("What should somebody know who reads only this paragraph?"),
+        .asking("Is there anything that the cause, the impact and the fix below do not say?"),
     Standard::new(SectionKey::IMPACT, "Impact", Layout::Row).asking("Who was affected, and how?"),
     Standard::new("history", "History", Layout::Row),
     Standard::new("trigger", "Trigger", Layout::Row),

@@ -6,8 +6,8 @@ use super::{Purpose, StaleSummary, check_summary};
 use crate::id::AnyId;
 use crate::model::event::Cite;
 use crate::model::state::{AuthoredText, Hypothesis, State};
-use crate::rules::action_status::{ActionStatus, judge_action};
-use crate::rules::drafts::{ask_whether_helped, find_quoted_verdict_name};
+use crate::rules::action_status::judge_action;
+use crate::rules::drafts::find_quoted_verdict_name;
 use crate::rules::{list_impact_periods, root_causes};
 use evidence::time::Micros;
 
@@ -45,24 +45,15 @@ fn list_new_causes(state: &State, written: &AuthoredText, purpose: Purpose) -> V
     root_causes(state).into_iter().filter_map(describe).collect()
 }
 
-/// A verdict overtakes a draft that quoted another one, or that asked for it. A measurement that only
+/// A verdict overtakes a draft that quoted another one. A measurement that only
 /// confirms the verdict does not.
 fn list_new_verdicts(state: &State, written: &AuthoredText) -> Vec<String> {
     let describe = |cite: &Cite| {
         let AnyId::ActionId(id) = cite.id else { return None };
         let action = state.actions.get(&id)?;
+        let quoted = find_quoted_verdict_name(state, &written.text, action)?;
         let verdict = judge_action(state, action);
-        let is_overtaken = match find_quoted_verdict_name(state, &written.text, action) {
-            Some(quoted) => quoted != verdict.name() && quoted != verdict.name_in_detail(),
-            None => {
-                written.text == ask_whether_helped(action)
-                    && !matches!(
-                        verdict.status,
-                        ActionStatus::NotMeasured | ActionStatus::Inconclusive
-                    )
-            }
-        };
-        is_overtaken
+        (quoted != verdict.name() && quoted != verdict.name_in_detail())
             .then(|| format!("The verdict on {id} is now “{}”.", verdict.name_with_reason()))
     };
     written.cites.iter().filter_map(describe).collect()

@@ -171,13 +171,6 @@ fn every_ambiguous_number_has_a_candidate() {
 }
 
 #[test]
-fn the_thresholds_of_a_drafted_next_step_are_not_claims() {
-    let cases =
-        [("Decide: Raise the pool to 20 (A-1).", ""), ("Check: Errors stay below 5% (Q-1).", "")];
-    assert_outcomes(&cite_text("waiting=12\n"), &cases);
-}
-
-#[test]
 fn a_negative_subject_reverses_a_bound() {
     let cases = [
         ("No broker reported a latency above 95 ms.", "found"),
