@@ -45,6 +45,19 @@ test("a retracted claim is struck through and labelled", async () => {
   await results.filter({ hasText: "Retracted" }).locator("s").first().waitFor();
 });
 
+test("a phrase in the post-mortem is highlighted whole, and leads to its section", async () => {
+  const edit = JSON.stringify({ write: { section: "not-known", text: "Nobody kept the zeppelin logs." } });
+  const form = { command_id: "search-section", slug: "lock-convoy", edit };
+  await page.request.post(`${demo.address}/rpc/edit-report`, { form, headers: { "sec-fetch-site": "same-origin" } });
+  await visit('/search?q="zeppelin logs"');
+  assert.deepEqual(await results.locator("mark").allInnerTexts(), ["zeppelin logs"]);
+  await results.getByRole("link", { name: / Post-mortem$/ }).click();
+  await page.waitForFunction(() => {
+    const top = document.getElementById("not-known")?.getBoundingClientRect().top;
+    return top >= 0 && top < innerHeight;
+  });
+});
+
 test("a search term that is too short says so", async () => {
   await visit("/search?q=ab");
   await page.getByText("at least three characters").waitFor();

@@ -11,6 +11,7 @@ use crate::ui::field::hidden;
 use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
+use ledger::model::search::{contains_all, split_terms};
 use leptos::prelude::*;
 use leptos_router::location::Url;
 use views::chip::{Chip, find_items, take_standing};
@@ -49,9 +50,8 @@ fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
     if !query.is_empty() {
         matches.extend(list_folded(page));
     }
-    matches.retain(|item| {
-        words.split_whitespace().all(|word| item.text().to_lowercase().contains(word))
-    });
+    let terms = split_terms(query);
+    matches.retain(|item| contains_all(item.text(), &terms));
     // Enter chooses the first match, which should be the one whose name is being typed.
     matches.sort_by_key(|item| !item.text().to_lowercase().starts_with(&words));
     if !query.is_empty() {

@@ -26,7 +26,8 @@ pub use people::{
 };
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
 pub use search::{
-    Hit, Hits, LinkedRedaction, LinkedRedactions, RedactForm, RedactionScope, describe_unsearched,
+    Hit, HitSection, Hits, LinkedRedaction, LinkedRedactions, RedactForm, RedactionScope,
+    describe_unsearched,
 };
 pub use secrets::{ActiveLink, JoinLink, UploadToken};
 pub use source::SourceDescription;

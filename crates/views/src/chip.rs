@@ -6,6 +6,7 @@ use crate::parts::{ResultDisplay, ResultKind, StreamLink, count};
 use evidence::time::Micros;
 use ledger::id::{AnyId, StreamKey};
 use ledger::model::event::Material;
+use ledger::model::search::{contains_all, split_terms};
 use ledger::model::state::{EvidenceKind, Finding, Paragraph, State, Version};
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::{HypothesisState, score_of, state_of};
@@ -83,13 +84,13 @@ pub fn list_chips(state: &State) -> Vec<Chip> {
     list_ids(state).into_iter().filter_map(|id| chip_of(state, &impact, id)).collect()
 }
 
-/// Finds the items whose ID or text contains every word of `query`: an exact ID first, then the
+/// Finds the items whose ID or text contains every term of `query`: an exact ID first, then the
 /// newest. `kinds` lists the ID letters to include, or is empty for all. Supporting queries that
 /// nothing cites are found only by their ID.
 pub fn find_items(state: &State, kinds: &str, query: &str, limit: usize) -> Vec<Chip> {
-    let query = query.trim().to_lowercase();
+    let terms = split_terms(query);
     let impact = RetractionImpact::of(state);
-    let exact = query.to_uppercase().parse::<AnyId>().ok();
+    let exact = query.trim().to_uppercase().parse::<AnyId>().ok();
     let is_uncited_probe = |id: &AnyId| {
         matches!(id, AnyId::EvidenceId(run) if state.find_link(*run).is_some())
             && !state.cited_by.contains_key(id)
@@ -103,10 +104,7 @@ pub fn find_items(state: &State, kinds: &str, query: &str, limit: usize) -> Vec<
             Some(title) => Chip { text: format!("{title}: {}", item.text), ..item },
             None => item,
         })
-        .filter(|item| {
-            let text = format!("{} {}", item.id, item.text).to_lowercase();
-            query.split_whitespace().all(|word| text.contains(word))
-        })
+        .filter(|item| contains_all(&format!("{} {}", item.id, item.text), &terms))
         .collect();
     items.sort_unstable_by_key(|item| Reverse((Some(item.id) == exact, item.at, item.id)));
     items.truncate(limit);

@@ -13,6 +13,7 @@ use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, Slug};
+use ledger::model::search::split_terms;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use service_types::records::{Hit, Hits, Incidents};
@@ -55,7 +56,7 @@ fn render(_: Incidents, hits: Hits) -> AnyView {
                 autocomplete="off"
                 autofocus=is_blank
                 aria-label="Search all incidents"
-                placeholder="Words, metric names, hosts or an ID"
+                placeholder="Words, “a phrase”, hosts or an ID"
             />
             {origin.map(|slug| hidden("into", slug))}
             <button class="button primary">"Search"</button>
@@ -66,14 +67,14 @@ fn render(_: Incidents, hits: Hits) -> AnyView {
 }
 
 fn result_list(found: &Hits, text: &str, origin: Option<&Slug>) -> AnyView {
-    let words: Vec<String> = text.split_whitespace().map(str::to_lowercase).collect();
+    let words = split_terms(&text.to_lowercase());
     if found.hits.is_empty() {
         let (title, hint) = if found.too_short {
             ("Search term too short", "Enter a word of at least three characters.")
         } else if words.is_empty() {
             ("Search all incidents", "Find queries, findings, hypotheses and notes.")
         } else {
-            ("No results", "No item contains all of these words.")
+            ("No results", "No text contains all of these words and phrases.")
         };
         return empty_state(Icon::Search, title, hint, None);
     }
@@ -93,9 +94,13 @@ fn result_list(found: &Hits, text: &str, origin: Option<&Slug>) -> AnyView {
 
 fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
     let chip = hit.chip.as_ref();
-    let (name, href) = match hit.thing {
-        Some(id) => (id.is_shown().then(|| id.to_string()), format!("/i/{}/{id}", hit.slug)),
-        None => (Some("Incident".to_owned()), format!("/i/{}", hit.slug)),
+    let (name, href) = match (hit.thing, &hit.section) {
+        (Some(id), _) => (id.is_shown().then(|| id.to_string()), format!("/i/{}/{id}", hit.slug)),
+        (None, Some(section)) => (
+            Some("Post-mortem".to_owned()),
+            format!("/i/{}/post-mortem?view=preview#{}", hit.slug, section.key),
+        ),
+        (None, None) => (Some("Incident".to_owned()), format!("/i/{}", hit.slug)),
     };
     let text = chip.map_or(&hit.excerpt, |chip| &chip.text);
     let count_words =
@@ -128,10 +133,11 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
 }
 
 fn describe_origin(hit: &Hit) -> String {
-    let kind = hit.chip.as_ref().map(|chip| format!("{} · ", capitalize(chip.name_kind())));
-    let at = hit.chip.as_ref().map_or(hit.opened, |chip| chip.at);
+    let section = hit.section.as_ref().map(|section| section.name.clone());
+    let kind = section.or_else(|| hit.chip.as_ref().map(|chip| capitalize(chip.name_kind())));
+    let kind = kind.map(|kind| format!("{kind} · "));
     let closed = if hit.closed { " (closed)" } else { "" };
-    format!("{}{}{closed} · {} UTC", kind.unwrap_or_default(), hit.title, at.day_time())
+    format!("{}{}{closed} · {} UTC", kind.unwrap_or_default(), hit.title, hit.at.day_time())
 }
 
 fn status_badge(status: ItemStatus) -> Option<AnyView> {

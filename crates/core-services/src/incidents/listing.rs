@@ -1,5 +1,6 @@
 //! A small summary of every incident, so that listing them does not load their states.
 
+mod report_texts;
 pub(crate) mod stored;
 
 pub use stored::QUIET_PERIOD;
@@ -20,6 +21,7 @@ use ledger::rules::stale::check_live_summary;
 use ledger::rules::state_since;
 use ledger::text::citations;
 use report::{WithdrawnPeriod, list_withdrawn_periods};
+use report_texts::{ReportText, list_report_texts};
 use serde::{Deserialize, Serialize};
 use service_types::error::ApiError;
 use service_types::records::{IncidentRemarks, IncidentSummary};
@@ -77,6 +79,8 @@ pub struct Summary {
     duration: Option<StatedDuration>,
     #[serde(default)]
     pub(crate) withdrawn_causes: Vec<WithdrawnPeriod>,
+    #[serde(default)]
+    pub(crate) report_texts: Vec<ReportText>,
 }
 
 impl Summary {
@@ -105,6 +109,7 @@ impl Summary {
             is_drill: state.is_drill(),
             duration: find_duration(state),
             withdrawn_causes: list_withdrawn_periods(state),
+            report_texts: list_report_texts(state),
             due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
         })
     }

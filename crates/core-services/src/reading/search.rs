@@ -1,11 +1,17 @@
 //! Searches the incidents that a user may read.
 
 use super::IncidentReader;
+use crate::failed;
 use crate::incidents::listing::Summary;
+use evidence::time::Micros;
 use ledger::id::{AnyId, LedgerId};
+use ledger::model::event::Event;
+use ledger::model::search::{contains_all, split_terms};
+use ledger::replay::apply::Content;
 use ledger::text::{citations, one_line};
+use ledger_format::decode;
 use service_types::error::ApiError;
-use service_types::records::{Hit, Hits};
+use service_types::records::{Hit, HitSection, Hits};
 use services::caller::Session;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -29,6 +35,9 @@ pub(crate) struct Match {
 /// The text of the event that has the words.
 struct MatchedText {
     seq: u64,
+    /// `None` for the text of an item, which has its own time.
+    saved: Option<Micros>,
+    section: Option<HitSection>,
     whole: String,
     /// The line to show.
     line: String,
@@ -115,19 +124,76 @@ impl IncidentReader {
             let chip = found.item.and_then(|id| found.find_preview(&previews, id));
             let line = found.text.as_ref().map(|text| &text.line);
             let text = line.or(chip.map(|chip| &chip.text))?;
+            let saved = found.text.as_ref().and_then(|text| text.saved);
             let row = &found.incident.row;
             Some(Hit {
                 slug: row.slug.clone(),
                 title: row.title.clone(),
                 closed: row.closed.is_some(),
-                opened: row.opened,
+                at: chip.map(|chip| chip.at).or(saved).unwrap_or(row.opened),
                 thing: found.item,
+                section: found.text.as_ref().and_then(|text| text.section.clone()),
                 excerpt: one_line(text, EXCERPT_CHARS),
                 chip: chip.cloned(),
                 warning: found.find_warning(&previews),
             })
         });
         Ok(hits.collect())
+    }
+
+    /// Keeps one match per item, even if several of its texts match.
+    pub(crate) async fn select_matches(
+        &self,
+        found: &[SearchHit],
+        incidents: &[Arc<Summary>],
+        terms: &[String],
+    ) -> Result<Vec<Match>, ApiError> {
+        let incidents: HashMap<_, _> = incidents.iter().map(|one| (&one.ledger, one)).collect();
+        let (mut seen, mut matches) = (HashSet::new(), Vec::new());
+        for hit in found {
+            // The index does not check the words that are too short for it.
+            if matches.len() <= MAX_HITS
+                && contains_all(&hit.text, terms)
+                && seen.insert((&hit.ledger, hit.thing.ok_or(hit.seq)))
+                && let Some(incident) = incidents.get(&hit.ledger).copied()
+                && let Some(text) = self.locate_text(hit, incident, terms).await?
+            {
+                let incident = Arc::clone(incident);
+                matches.push(Match { incident, item: hit.thing, text: Some(text) });
+            }
+        }
+        Ok(matches)
+    }
+
+    /// `None` for an earlier text of the post-mortem, which no page shows.
+    async fn locate_text(
+        &self,
+        hit: &SearchHit,
+        incident: &Summary,
+        terms: &[String],
+    ) -> Result<Option<MatchedText>, ApiError> {
+        let in_report = incident.report_texts.iter().find(|text| text.seq == hit.seq);
+        let mut saved = None;
+        if hit.thing.is_none() {
+            let read = self.store.read_after(&hit.ledger, hit.seq.saturating_sub(1), 1);
+            let Some(record) = read.await.map_err(failed)?.pop() else { return Ok(None) };
+            let event = decode::<Event>(&record).event;
+            if in_report.is_none() && matches!(event, Content::Event(Event::Report(_))) {
+                return Ok(None);
+            }
+            saved = Some(record.at);
+        }
+        let line = hit.text.lines().find(|line| contains_all(line, terms)).unwrap_or(&hit.text);
+        let cited = citations(&hit.text).into_iter().map(|(id, _)| id);
+        Ok(Some(MatchedText {
+            seq: in_report.map_or(hit.seq, |text| text.written_seq),
+            saved,
+            section: in_report.map(|text| text.section.clone()),
+            whole: hit.text.clone(),
+            line: line.to_owned(),
+            // The preview of an ID that does not exist would cost a replay of its incident.
+            cited: cited.filter(|id| incident.may_contain(*id)).collect(),
+        }))
     }
 }
 
@@ -137,44 +203,9 @@ pub(crate) fn limit_hits(mut hits: Vec<Hit>, has_more_candidates: bool) -> Hits 
     Hits { hits, more, too_short: false }
 }
 
-pub(crate) fn split_words(text: &str) -> Vec<String> {
+pub(crate) fn read_terms(text: &str) -> Vec<String> {
     // SQLite would take a NUL for the end of the query.
     let text: String =
         text.chars().take(MAX_QUERY_CHARS).filter(|letter| *letter != '\0').collect();
-    text.split_whitespace().map(str::to_owned).collect()
-}
-
-/// Keeps one match per item, even if several of its texts match.
-pub(crate) fn select_matches(
-    found: &[SearchHit],
-    incidents: &[Arc<Summary>],
-    words: &[String],
-) -> Vec<Match> {
-    let incidents: HashMap<_, _> = incidents.iter().map(|one| (&one.ledger, one)).collect();
-    let mut seen = HashSet::new();
-    found
-        .iter()
-        .filter(|hit| contains_all(&hit.text, words))
-        .filter(|&hit| seen.insert((&hit.ledger, hit.thing.ok_or(hit.seq))))
-        .filter_map(|hit| {
-            let line = hit.text.lines().find(|line| contains_all(line, words)).unwrap_or(&hit.text);
-            let incident = Arc::clone(*incidents.get(&hit.ledger)?);
-            let cited = citations(&hit.text).into_iter().map(|(id, _)| id);
-            let text = MatchedText {
-                seq: hit.seq,
-                whole: hit.text.clone(),
-                line: line.to_owned(),
-                // The preview of an ID that does not exist would cost a replay of its incident.
-                cited: cited.filter(|id| incident.may_contain(*id)).collect(),
-            };
-            Some(Match { incident, item: hit.thing, text: Some(text) })
-        })
-        .take(MAX_HITS + 1)
-        .collect()
-}
-
-/// Also checks the words that are too short for the index.
-fn contains_all(text: &str, words: &[String]) -> bool {
-    let text = text.to_lowercase();
-    words.iter().all(|word| text.contains(&word.to_lowercase()))
+    split_terms(&text)
 }

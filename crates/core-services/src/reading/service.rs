@@ -1,22 +1,25 @@
 //! Implements [`IncidentService`].
 
 use super::IncidentReader;
-use super::search::{limit_hits, select_matches, split_words};
+use super::search::{limit_hits, read_terms};
 use crate::failed;
 use crate::requests::actors::signed_in;
 use crate::requests::zones::zone;
 use async_trait::async_trait;
 use evidence::time::{Micros, Zone};
 use ledger::id::{AnyId, Slug};
+use ledger::model::authoring::SectionKey;
 use ledger::model::state::State;
 use ledger::replay::ratings::Ratings;
 use service_types::error::ApiError;
+use service_types::presence::OpenSection;
 use service_types::records::{
     AsOf, Frame, Hits, IncidentListing, IncidentPage, IncidentSummary, Incidents, LogEnd,
 };
 use services::IncidentService;
 use services::backend::IncidentSnapshot;
 use services::caller::Session;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use views::paging::PageRequest;
 
@@ -80,15 +83,24 @@ impl IncidentService for IncidentReader {
         if let Ok(id) = text.trim().to_uppercase().parse::<AnyId>() {
             return self.find_by_id(session, id).await;
         }
-        let words = split_words(text);
-        if !words.iter().any(|word| word.chars().count() >= MIN_WORD_CHARS) {
-            return Ok(Hits { too_short: !words.is_empty(), ..Hits::default() });
+        let terms = read_terms(text);
+        if !terms.iter().any(|term| term.chars().count() >= MIN_WORD_CHARS) {
+            return Ok(Hits { too_short: !terms.is_empty(), ..Hits::default() });
         }
         let (incidents, scope) = self.list_searchable(session).await?;
-        let found = self.store.search_in(&words, &scope, MAX_CANDIDATES).await.map_err(failed)?;
-        let matches = select_matches(&found, &incidents, &words);
+        let mut found =
+            self.store.search_in(&terms, &scope, MAX_CANDIDATES).await.map_err(failed)?;
+        let has_more = found.len() >= MAX_CANDIDATES as usize;
+        // The index finds a phrase that runs over a line break only by its words.
+        let words: Vec<String> = terms.join(" ").split(' ').map(str::to_owned).collect();
+        if words != terms {
+            found.extend(
+                self.store.search_in(&words, &scope, MAX_CANDIDATES).await.map_err(failed)?,
+            );
+        }
+        let matches = self.select_matches(&found, &incidents, &terms).await?;
         let hits = self.build_hits(&matches).await?;
-        Ok(limit_hits(hits, found.len() >= MAX_CANDIDATES as usize))
+        Ok(limit_hits(hits, has_more))
     }
 
     async fn load_snapshot(
@@ -123,6 +135,16 @@ impl IncidentService for IncidentReader {
             demo: self.access.demo_users(),
         };
         Ok(IncidentSnapshot { frame, state, now, names: Arc::new(names) })
+    }
+
+    async fn share_open_sections(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        tab: i64,
+        sections: &[SectionKey],
+    ) -> Result<BTreeSet<OpenSection>, ApiError> {
+        self.exchange_presence(session, slug, tab, sections).await
     }
 
     async fn load_state_after(

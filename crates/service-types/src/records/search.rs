@@ -4,6 +4,7 @@ use crate::error::ApiError;
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug};
+use ledger::model::authoring::SectionKey;
 use ledger::model::refusal::{Refusal, RefusalKind};
 use serde::{Deserialize, Serialize};
 use views::chip::Chip;
@@ -27,14 +28,23 @@ pub struct Hit {
     /// The incident's title.
     pub title: String,
     pub closed: bool,
-    pub opened: Micros,
+    /// When the item was recorded, or else when the text was saved.
+    pub at: Micros,
     /// The matching item, or `None` for the incident itself.
     pub thing: Option<AnyId>,
+    /// The section of the post-mortem that has the text.
+    pub section: Option<HitSection>,
     /// The item's current status.
     pub chip: Option<Chip>,
     pub excerpt: String,
     /// Why the excerpt should not be relied on, apart from the status of its item.
     pub warning: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HitSection {
+    pub key: SectionKey,
+    pub name: String,
 }
 
 /// Does not implement `Debug`, because it may contain a secret.

@@ -18,13 +18,14 @@ const API_TESTS_IN_BROWSER_FOLDER: [&str; 2] =
     ["tests/browser/doors.test.mjs", "tests/browser/stop.test.mjs"];
 
 /// The files that also run on PostgreSQL.
-const POSTGRES_SUITES: [&str; 16] = [
+const POSTGRES_SUITES: [&str; 17] = [
     "tests/api/agents-run.test.mjs",
     "tests/api/alert-tokens.test.mjs",
     "tests/api/api-roles.test.mjs",
     "tests/api/api.test.mjs",
     "tests/api/export-import.test.mjs",
     "tests/api/investigation.test.mjs",
+    "tests/api/search.test.mjs",
     "tests/api/stored-versions.test.mjs",
     "tests/browser/access.test.mjs",
     "tests/browser/deletion.test.mjs",
