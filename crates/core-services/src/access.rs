@@ -1,6 +1,7 @@
 //! Resolves credentials to callers, and limits what a guest can see to their own incident.
 
 pub mod drills;
+mod imported;
 pub mod limits;
 mod listing;
 pub mod source_access;
@@ -8,7 +9,7 @@ pub mod source_descriptions;
 pub(crate) mod visibility;
 
 use crate::access::source_descriptions::SourceCatalog;
-use crate::auth::{ALERT_TOKEN_PREFIX, Auth, name_agent};
+use crate::auth::{ALERT_TOKEN_PREFIX, Auth};
 use crate::failed;
 use crate::handle::Handle;
 use crate::incidents::IncidentStore;
@@ -109,7 +110,7 @@ impl Access {
         slug: &Slug,
     ) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let names = self.visible_names(session, &state).await?;
+        let names = self.visible_names(session, &ledger, &state).await?;
         Ok((ledger, state, names))
     }
 
@@ -195,8 +196,13 @@ impl Access {
     }
 
     /// A guest sees only the names of the incident's participants, and of their agents' owners.
-    pub async fn visible_names(&self, session: &Session, state: &State) -> Result<Names, ApiError> {
-        let mut names = self.load_incident_names(state).await?;
+    pub async fn visible_names(
+        &self,
+        session: &Session,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Names, ApiError> {
+        let mut names = self.load_incident_names(ledger, state).await?;
         if session.only.is_some() {
             let participants = participants(state);
             let owners: Vec<ActorId> =
@@ -206,18 +212,24 @@ impl Access {
         Ok(names)
     }
 
-    pub async fn load_incident_names(&self, state: &State) -> Result<Names, ApiError> {
+    pub async fn load_incident_names(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Names, ApiError> {
         let names = self.auth.names().await.map_err(failed)?;
         let visitors = self.auth.people.list_private_visitors().await.map_err(failed)?;
-        Ok(Self::select_incident_names(names, &visitors, state))
+        self.select_incident_names(names, &visitors, ledger, state).await
     }
 
     /// Leaves out the `visitors` of private incidents, except those of this one.
-    pub(crate) fn select_incident_names(
+    pub(crate) async fn select_incident_names(
+        &self,
         mut names: Names,
         visitors: &[ActorId],
+        ledger: &LedgerId,
         state: &State,
-    ) -> Names {
+    ) -> Result<Names, ApiError> {
         // Listing the participants reads all evidence, which most servers never need.
         let participants = if visitors.is_empty() { BTreeSet::new() } else { participants(state) };
         for visitor in visitors {
@@ -225,12 +237,12 @@ impl Access {
                 names.0.remove(visitor);
             }
         }
-        name_strangers(&mut names, state);
+        let mut names = self.name_strangers(names, ledger, state).await?;
         if state.first_look_status().is_some() || state.alert().is_some() {
             let name = Name { name: "Inquest".to_owned(), by_link: false, agent: false };
             names.0.insert(crate::requests::ids::SYSTEM.into(), name);
         }
-        names
+        Ok(names)
     }
 
     /// Every source for an account; only the incident's sources for a guest.
@@ -311,23 +323,6 @@ impl Access {
             created: person.created_at,
         });
         Ok(accounts.collect())
-    }
-}
-
-/// Bundles carry no names, so the members of an imported incident are numbered as they joined. A
-/// person's own agent is named after that person.
-fn name_strangers(names: &mut Names, state: &State) {
-    let mut members: Vec<_> = state.members.iter().collect();
-    members.sort_by_key(|(_, member)| member.since);
-    for ((id, _), number) in members.into_iter().zip(1_usize..) {
-        let name = || Name { name: format!("Participant {number}"), by_link: false, agent: false };
-        let person = state.find_agent_owner(id).unwrap_or_else(|| id.clone());
-        names.0.entry(person).or_insert_with(name);
-    }
-    for joined in state.list_own_agents() {
-        let owner = names.0.get(&joined.owner).map_or("A participant", |owner| &owner.name);
-        let name = Name { name: name_agent(owner), by_link: false, agent: true };
-        names.0.entry(joined.agent.clone()).or_insert(name);
     }
 }
 

@@ -75,7 +75,8 @@ impl Context {
     }
 
     pub async fn load_names(&mut self) -> Result<(), Problem> {
-        self.names = self.engine().access.visible_names(self.session(), &self.state).await?;
+        self.names =
+            self.engine().access.visible_names(self.session(), &self.ledger, &self.state).await?;
         Ok(())
     }
 

@@ -1,7 +1,7 @@
 //! Bundles: an incident's events and blobs in one JSON file, for export and import.
 //!
 //! The content must hash to the declared head, which makes changes detectable. Account and guest
-//! names are not included.
+//! names are not included, and the hash does not cover the [`Participants`].
 
 mod importing;
 mod streaming;
@@ -14,7 +14,8 @@ use crate::blobs::{BlobError, BlobStore, find_added_blob, redacted_blobs};
 use crate::{Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use ledger::id::{BlobId, LedgerId, Slug};
+use ledger::id::{ActorId, BlobId, LedgerId, Slug};
+use ledger::model::actor::Speakers;
 use ledger::model::event::{BlobRef, Event};
 use ledger::replay::apply::Content;
 use ledger_format::{Chain, Record, decode};
@@ -35,9 +36,21 @@ pub struct Bundle {
     pub slug: Slug,
     pub ledger: LedgerId,
     pub head: BundleHead,
+    /// Missing from the bundles of release 0.8.0 and earlier.
+    #[serde(default)]
+    pub participants: Participants,
     pub records: Vec<Record>,
     /// All referenced blobs except redacted ones.
     pub bodies: Vec<BundledBlob>,
+}
+
+/// What the exporting server's accounts say about the participants, apart from their names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Participants {
+    pub agents: BTreeSet<ActorId>,
+    pub guests: BTreeSet<ActorId>,
+    pub speakers: Speakers,
 }
 
 /// The sequence number and hex hash of the last event.
@@ -92,7 +105,7 @@ pub async fn bundle(
     Ok(bundle)
 }
 
-/// Loads everything of a bundle except the `bytes` of its bodies.
+/// Loads everything of a bundle except its `participants` and the `bytes` of its bodies.
 pub async fn load_outline(
     store: &dyn Ledgers,
     blobs: &dyn BlobStore,
@@ -127,6 +140,7 @@ pub async fn load_outline(
         slug: slug.clone(),
         ledger: ledger.clone(),
         head,
+        participants: Participants::default(),
         records,
         bodies: bundled,
     })

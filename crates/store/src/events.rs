@@ -1,6 +1,7 @@
 //! The event store's logic, shared by both databases.
 
 use crate::audit::AuditRow;
+use crate::bundle::Participants;
 use crate::deletion::{self, Deletion};
 use crate::search::{self, Document, SearchScope};
 use crate::sql::{Database, Statement, Target, sql};
@@ -344,7 +345,17 @@ impl<T: Dialect> Ledgers for T {
         rows::to_seq_range(command, row)
     }
 
-    async fn mark_imported(&self, ledger: &LedgerId, last_seq: u64) -> Result<(), StoreError> {
+    async fn mark_imported(
+        &self,
+        ledger: &LedgerId,
+        last_seq: u64,
+        participants: &Participants,
+    ) -> Result<(), StoreError> {
+        sql("record an import", "update ledgers set participants = $2 where ledger_id = $1")
+            .bind(&ledger.0)
+            .bind(serde_json::json!(participants).to_string())
+            .execute(self.database())
+            .await?;
         let insert = sql(
             "record an import",
             "insert into commands (ledger_id, command_id, first_seq, last_seq) values ($1, $2, 1, $3) \
@@ -352,6 +363,17 @@ impl<T: Dialect> Ledgers for T {
         );
         let insert = insert.bind(&ledger.0).bind(crate::bundle::IMPORT_COMMAND);
         insert.bind(rows::to_column(last_seq)?).execute(self.database()).await.map(drop)
+    }
+
+    async fn read_participants(&self, ledger: &LedgerId) -> Result<Participants, StoreError> {
+        let select = "select participants from ledgers where ledger_id = $1";
+        let select = sql("read the participants of an import", select).bind(&ledger.0);
+        let row: Option<(Option<String>,)> = select.fetch_optional(self.database()).await?;
+        let Some((Some(json),)) = row else { return Ok(Participants::default()) };
+        serde_json::from_str(&json).map_err(|error| StoreError::Damaged {
+            what: format!("the participants of ledger {ledger}"),
+            why: error.to_string(),
+        })
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {

@@ -247,9 +247,18 @@ pub trait Ledgers: Send + Sync {
     ) -> Result<Option<(u64, u64)>, StoreError>;
 
     /// Records that the events up to `last_seq` were imported, for [`bundle::is_imported`].
-    async fn mark_imported(&self, _ledger: &LedgerId, _last_seq: u64) -> Result<(), StoreError> {
-        Ok(())
-    }
+    async fn mark_imported(
+        &self,
+        ledger: &LedgerId,
+        last_seq: u64,
+        participants: &bundle::Participants,
+    ) -> Result<(), StoreError>;
+
+    /// Empty unless the incident was imported.
+    async fn read_participants(
+        &self,
+        ledger: &LedgerId,
+    ) -> Result<bundle::Participants, StoreError>;
 
     /// A value that changes when another process writes. This process's writes may also change it.
     async fn data_version(&self) -> Result<i64, StoreError>;

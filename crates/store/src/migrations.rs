@@ -49,6 +49,7 @@ const SCRIPTS: &[Script] = &[
     script!(11, "0011", "small_blobs"),
     script!(12, "0012", "agent_credentials"),
     script!(13, "0013", "alert_tokens"),
+    script!(14, "0014", "imported_participants"),
 ];
 
 /// The version of the current schema. A schema's version is the number of its migrations.

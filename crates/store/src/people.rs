@@ -147,7 +147,7 @@ impl People {
         .await?;
         let to_name =
             |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
-        Ok(Names(found.into_iter().map(to_name).collect()))
+        Ok(Names::new(found.into_iter().map(to_name).collect()))
     }
 
     pub async fn add_session(&self, session: &SessionRow) -> Result<(), StoreError> {

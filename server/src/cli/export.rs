@@ -27,7 +27,8 @@ const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 /// The formats md, html and tar contain the current post-mortem; the internal version lists open
 /// points in an appendix. HTML embeds its charts, and tar contains Markdown with SVG files. The
 /// json format is a bundle of all events, hashes and evidence, for `inquest import` and `inquest
-/// verify`. Safe while a server is running.
+/// verify`. It drops the names of accounts, but not those typed in texts. Safe while a server is
+/// running.
 ///
 /// The customer version has only the text that a person has accepted on the Post-mortem page. Until
 /// then it is nearly empty, and a warning on standard error says so.
@@ -99,16 +100,18 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             "Check the slug: it follows /i/ in the incident's URL.",
         ));
     };
+    let records =
+        read_all(&*store, &ledger).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let state = fold(records.iter().map(decode));
+    let engine = build_engine(&storage, &context).await?;
     let mut chunks = match arguments.format.for_document() {
         None => {
-            let records = read_all(&*store, &ledger)
-                .await
-                .map_err(|error| CliError::from_store(&context, &error))?;
-            let open = fold(records.iter().map(decode))
-                .incident
-                .is_none_or(|incident| incident.closed.is_none());
+            let open = state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
             let outline = load_outline(&*store, blobs.as_ref(), &ledger, &slug, open).await;
-            let outline = outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
+            let mut outline =
+                outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
+            let participants = engine.access.describe_participants(&ledger, &state).await;
+            outline.participants = participants.map_err(|error| explain(&context, error))?;
             // Find a damaged body before an earlier export is overwritten.
             for body in &outline.bodies {
                 blobs
@@ -119,13 +122,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             stream_bundle(outline, blobs).map_ok(String::into_bytes).boxed()
         }
         Some(format) => {
-            let records = read_all(&*store, &ledger)
-                .await
-                .map_err(|error| CliError::from_store(&context, &error))?;
             let profile = Profile::from(arguments.profile);
             let last = records.last().filter(|_| profile == Profile::Internal);
             let head = last.map_or_else(String::new, |last| hex::encode(last.hash));
-            let state = fold(records.iter().map(decode));
             let unreadable = || {
                 CliError::with_cause(
                     &context,
@@ -134,7 +133,6 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
                 )
             };
             let appendices = arguments.appendices.unwrap_or_else(Appendix::defaults);
-            let engine = build_engine(&storage, &context).await?;
             let report = engine.reports.build_report(&ledger, &state, profile, &appendices).await;
             let report = report.map_err(|_| unreadable())?;
             let exporter = arguments.by.as_deref().unwrap_or_default();
@@ -173,6 +171,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         out.write_all(&chunk).map_err(unwritable)?;
     }
     out.flush().map_err(unwritable)?;
+    if arguments.format == Format::Json {
+        eprintln!("note: a bundle has no account names, so an import numbers the participants");
+    }
     storage.close().await;
     Ok(EXIT_SUCCESS)
 }

@@ -16,7 +16,7 @@ const MAX_SLUG_LENGTH: usize = 200;
 /// Import an incident from an exported bundle.
 ///
 /// The bundle is verified first and rejected if it is damaged. The incident keeps its state and
-/// hashes.
+/// hashes. A bundle has no account names, so the participants are numbered.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:

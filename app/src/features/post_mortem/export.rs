@@ -48,7 +48,9 @@ pub(super) fn export_menu(
             MenuItem::action("Copy as rich text", move || copy_document(toasts)),
         ];
         // The server refuses the bundle for any other audience.
-        items.extend(is_internal.then(|| download("Whole incident (JSON)", "json")));
+        items.extend(
+            is_internal.then(|| download("Whole incident, without account names (JSON)", "json")),
+        );
         let class = if writes.get() { "button" } else { "button primary" };
         let face = view! { {icon(Icon::Download)} "Export" {icon(Icon::Down)} };
         button_menu("Export", class, face.into_any(), items)

@@ -3,7 +3,7 @@
 pub(crate) mod directory;
 
 use super::IncidentReader;
-use crate::access::{Access, participants};
+use crate::access::participants;
 use crate::auth::sha256_of;
 use crate::failed;
 use crate::incidents::incident_cache::CachedIncident;
@@ -119,10 +119,10 @@ impl Subscription {
             let state = incident.lock().await.state.clone();
             // The author of a new event may be newer than the directory.
             if has_new_events {
-                return service.access.load_incident_names(&state).await;
+                return service.access.load_incident_names(&incident.ledger, &state).await;
             }
-            let names = directory.names.clone();
-            Ok(Access::select_incident_names(names, &directory.private_visitors, &state))
+            let (names, visitors) = (directory.names.clone(), &directory.private_visitors);
+            service.access.select_incident_names(names, visitors, &incident.ledger, &state).await
         };
         let mut names = incident.shared_reads.names.get(incident.tail(), seq, read_names).await?;
         let state = incident.lock().await.state.clone();
@@ -131,7 +131,7 @@ impl Subscription {
         if session.only.is_some() {
             let find_name = |actor: &ActorId| Some((actor.clone(), names.0.get(actor)?.clone()));
             let visible = participants(&state).into_iter().filter_map(find_name).collect();
-            names = Arc::new(Names(visible));
+            names = Arc::new(Names::new(visible));
         }
         let sources = service.catalog.list_incident_sources(&incident.ledger, slug, &state);
         Ok(LiveStatus { names, sources, warning: service.purger.purge_warning(session, &state) })

@@ -1,6 +1,6 @@
 //! Authenticated callers and their display names.
 
-use crate::id::{ActorId, StreamKey};
+use crate::id::{ActorId, EvidenceId, StreamKey};
 use crate::model::event::Role;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -54,4 +54,27 @@ pub struct Name {
 /// Display names by actor. An actor without an entry is shown by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Names(pub BTreeMap<ActorId, Name>);
+pub struct Names(pub BTreeMap<ActorId, Name>, #[serde(skip)] Speakers);
+
+/// Who made each statement. `None` stands for somebody who has no name on the server.
+pub type Speakers = BTreeMap<EvidenceId, Option<ActorId>>;
+
+impl Names {
+    pub fn new(names: BTreeMap<ActorId, Name>) -> Self {
+        Self(names, Speakers::new())
+    }
+
+    /// For an imported incident, whose statements use the names of another server.
+    pub fn with_speakers(self, speakers: Speakers) -> Self {
+        Self(self.0, speakers)
+    }
+
+    /// The actor who made a statement. `typed` is the speaker's name as the statement gives it.
+    pub fn find_speaker(&self, statement: EvidenceId, typed: &str) -> Option<&ActorId> {
+        let Self(names, speakers) = self;
+        if let Some(speaker) = speakers.get(&statement) {
+            return speaker.as_ref();
+        }
+        names.iter().find(|(_, known)| known.name.eq_ignore_ascii_case(typed)).map(|(id, _)| id)
+    }
+}

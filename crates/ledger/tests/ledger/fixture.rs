@@ -175,7 +175,7 @@ pub fn by_link(id: &str, role: Role) -> Actor {
 
 pub fn names() -> Names {
     let name = |name: &str| Name { name: name.into(), by_link: false, agent: false };
-    Names(BTreeMap::from([
+    Names::new(BTreeMap::from([
         ("carla".into(), name("Carla")),
         ("max".into(), name("Max")),
         ("lena".into(), name("Lena")),

@@ -252,7 +252,7 @@ pub(super) async fn export_findings(
     ))
 }
 
-/// Export all events and evidence
+/// Export all events and evidence, without account names
 #[utoipa::path(
     get,
     path = "/api/v1/incidents/{incident}/exports/bundle",

@@ -129,11 +129,11 @@ fn describe_supply(state: &State, names: &Names, record: &Evidence) -> Option<St
     let verb = match material {
         _ if is_notification(state, record.id) => "Sent",
         Material::Statement { who, said_at: stated_at, first_hand } => {
-            let member = names.0.iter().find(|(_, name)| name.name.eq_ignore_ascii_case(who));
-            let speaker = member.map_or_else(|| who.clone(), |(id, _)| name_role(state, names, id));
+            let member = names.find_speaker(record.id, who);
+            let speaker = member.map_or_else(|| who.clone(), |id| name_role(state, names, id));
             let remark = if *first_hand { "" } else { ", not at first hand" };
             let statement = format!("Stated by {speaker} on {}{remark}", format_time(*stated_at));
-            if member.is_some_and(|(id, _)| *id == supply.by) {
+            if member == Some(&supply.by) {
                 return Some(statement);
             }
             return Some(format!("{statement}; recorded by {supplier}"));

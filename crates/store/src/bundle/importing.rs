@@ -51,7 +51,7 @@ pub async fn import(
     let current_slug = prepare_ledger(store, bundle, slug, now).await?;
     write_blobs(blobs, bundle).await?;
     append_events(store, bundle).await?;
-    store.mark_imported(&bundle.ledger, bundle.head.seq).await?;
+    store.mark_imported(&bundle.ledger, bundle.head.seq, &bundle.participants).await?;
     if current_slug != *slug && !store.rename_ledger(&bundle.ledger, slug).await? {
         return Err(BundleError::SlugTaken(slug.clone()));
     }

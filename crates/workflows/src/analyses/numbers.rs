@@ -129,7 +129,8 @@ struct Checker<'a> {
 
 impl<'a> Checker<'a> {
     async fn load_names(self) -> Result<&'a Names, ApiError> {
-        self.names.get_or_try_init(|| self.service.access.load_incident_names(self.state)).await
+        let load = || self.service.access.load_incident_names(self.ledger, self.state);
+        self.names.get_or_try_init(load).await
     }
 
     /// Also looks for the unmatched numbers in the incident's other evidence.

@@ -39,7 +39,7 @@ impl Reports {
         let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
         let withhold_ratings =
             state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
-        let outline = load_outline(
+        let mut outline = load_outline(
             self.store.as_ref(),
             self.bodies.as_ref(),
             &ledger,
@@ -48,6 +48,7 @@ impl Reports {
         )
         .await
         .map_err(failed)?;
+        outline.participants = self.access.describe_participants(&ledger, &state).await?;
         self.audit.record_export(session, slug, "Bundle").await?;
         Ok(stream_bundle(outline, self.bodies.clone()))
     }

@@ -178,7 +178,7 @@ impl Reports {
         appendices: &[Appendix],
     ) -> Result<Report, ApiError> {
         let numbers = self.find_export_numbers(ledger, state, profile).await?;
-        let names = self.access.load_incident_names(state).await?;
+        let names = self.access.load_incident_names(ledger, state).await?;
         let mut report =
             build_report(state, &names, profile, appendices, &numbers).ok_or(ApiError::Missing)?;
         self.title_references(ledger, state, &mut report).await;
@@ -223,7 +223,7 @@ impl Reports {
         appendices: &[Appendix],
     ) -> Result<Report, ApiError> {
         let numbers = self.find_export_numbers(ledger, state, version.profile).await?;
-        let names = self.access.load_incident_names(state).await?;
+        let names = self.access.load_incident_names(ledger, state).await?;
         let mut report = published::build_version(state, &names, version, appendices, &numbers)
             .ok_or(ApiError::Missing)?;
         self.title_references(ledger, state, &mut report).await;

@@ -60,7 +60,7 @@ impl Reports {
         let find = Box::pin(async {
             let mut state = self.incidents.state_after(ledger, version.upto).await?;
             restore_edition(&mut state);
-            let names = self.access.load_incident_names(&state).await?;
+            let names = self.access.load_incident_names(ledger, &state).await?;
             Ok::<_, ApiError>(Arc::new(list_support(&state, &names, version.profile)))
         });
         let SupportCache(cache) = &self.memory.version_support;

@@ -74,7 +74,7 @@ impl Redactor {
             return Ok(rewritten);
         }
         let records = read_all(self.store.as_ref(), ledger).await.map_err(failed)?;
-        let names = self.access.load_incident_names(state).await?;
+        let names = self.access.load_incident_names(ledger, state).await?;
         for version in &state.published {
             let Some(mut stored) = find_content(state, version) else { continue };
             let eraser = Eraser::new(version, &records, &names, plan, secret);

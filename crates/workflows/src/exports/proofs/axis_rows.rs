@@ -26,7 +26,7 @@ pub(super) async fn load_axis_rows(context: ProofContext<'_>) -> AxisRows {
         return AxisRows::default();
     }
     let state = context.stored.state;
-    let names = context.service.access.load_incident_names(state).await;
+    let names = context.service.access.load_incident_names(context.stored.ledger, state).await;
     let changes = names.map(|names| list_changes(state, &names)).unwrap_or_default();
     AxisRows { leadership: draw_lanes(context).await, changes }
 }
