@@ -46,9 +46,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use views::chip::Chips;
 use views::header::Header;
-use views::hypothesis::HypothesesPage;
 use views::incident_row::IncidentRow;
-use views::matrix::Matrix;
 use views::paging::Paging;
 
 /// The signed-in user.
@@ -164,13 +162,6 @@ pub enum Health {
         reason: Reason,
         since: Micros,
     },
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Hypotheses {
-    pub page: HypothesesPage,
-    /// Contains only the ratings visible to the reader.
-    pub matrix: Matrix,
 }
 
 /// A queued or running query.

@@ -26,8 +26,6 @@ use std::collections::{BTreeMap, BTreeSet};
 const FORMAT: &str = "inquest bundle 1";
 /// Records per read.
 const PAGE_SIZE: u32 = 500;
-/// Ratings are blind, so bundles of open incidents withhold them.
-const RATING_KIND: &str = "evidence.rated";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bundle {
@@ -90,15 +88,14 @@ pub enum BundleError {
     AlreadyHere(u64),
 }
 
-/// Builds a bundle in memory. `open` is whether the incident is still open.
+/// Builds a bundle in memory.
 pub async fn bundle(
     store: &dyn Ledgers,
     blobs: &dyn BlobStore,
     ledger: &LedgerId,
     slug: &Slug,
-    open: bool,
 ) -> Result<Bundle, BundleError> {
-    let mut bundle = load_outline(store, blobs, ledger, slug, open).await?;
+    let mut bundle = load_outline(store, blobs, ledger, slug).await?;
     for blob in &mut bundle.bodies {
         blob.bytes = STANDARD.encode(blobs.read(ledger, &blob.body).await?);
     }
@@ -111,15 +108,8 @@ pub async fn load_outline(
     blobs: &dyn BlobStore,
     ledger: &LedgerId,
     slug: &Slug,
-    open: bool,
 ) -> Result<Bundle, BundleError> {
-    let mut records = read_all(store, ledger).await?;
-    if open {
-        for record in records.iter_mut().filter(|record| record.kind == RATING_KIND) {
-            record.body = None;
-            record.nonce = None;
-        }
-    }
+    let records = read_all(store, ledger).await?;
     let mut bundled = Vec::new();
     let redacted = collect_redacted_blobs(&records);
     for raw in records.iter().filter_map(blob_ref).filter(|raw| !redacted.contains(&raw.body)) {

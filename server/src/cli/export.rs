@@ -106,8 +106,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let engine = build_engine(&storage, &context).await?;
     let mut chunks = match arguments.format.for_document() {
         None => {
-            let open = state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
-            let outline = load_outline(&*store, blobs.as_ref(), &ledger, &slug, open).await;
+            let outline = load_outline(&*store, blobs.as_ref(), &ledger, &slug).await;
             let mut outline =
                 outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             let participants = engine.access.describe_participants(&ledger, &state).await;

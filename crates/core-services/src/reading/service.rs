@@ -10,7 +10,6 @@ use evidence::time::{Micros, Zone};
 use ledger::id::{AnyId, Slug};
 use ledger::model::authoring::SectionKey;
 use ledger::model::state::State;
-use ledger::replay::ratings::Ratings;
 use service_types::error::ApiError;
 use service_types::presence::OpenSection;
 use service_types::records::{
@@ -155,11 +154,6 @@ impl IncidentService for IncidentReader {
     ) -> Result<State, ApiError> {
         let (ledger, _) = self.access.authorize_incident(session, slug).await?;
         self.incidents.state_after(&ledger, seq).await
-    }
-
-    async fn load_ratings(&self, session: &Session, slug: &Slug) -> Result<Ratings, ApiError> {
-        let (ledger, _, _) = self.access.authorize_read(session, slug).await?;
-        self.incidents.ratings_for(&ledger, &signed_in(session)?.actor.id).await
     }
 
     fn now(&self) -> Micros {

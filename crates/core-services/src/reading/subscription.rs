@@ -86,8 +86,7 @@ impl Subscription {
         self.incident.tail().watch()
     }
 
-    /// Reads the next events after `seq`, with ratings withheld. Empty once the caller has caught
-    /// up.
+    /// Reads the next events after `seq`. Empty once the caller has caught up.
     pub async fn read_after(&self, seq: u64) -> Result<EventBatch, SubscriptionEnd> {
         let events = match self.incident.tail().after(seq) {
             Some(events) => events,
@@ -139,11 +138,8 @@ impl Subscription {
 
     async fn read_from_store(&self, seq: u64) -> Result<EventBatch, ApiError> {
         let mut events = EventBatch::new();
-        for entry in self
-            .service
-            .incidents
-            .read_without_ratings(&self.incident.ledger, seq, CATCH_UP_EVENTS)
-            .await?
+        for entry in
+            self.service.incidents.read_entries(&self.incident.ledger, seq, CATCH_UP_EVENTS).await?
         {
             events.push((entry.seq, serde_json::to_string(&entry).map_err(failed)?.into()));
         }

@@ -1,4 +1,4 @@
-//! Authorized access to stored events and bodies, without redacted content or withheld ratings.
+//! Authorized access to stored events and bodies, without redacted content.
 
 use super::Reports;
 use core_services::failed;
@@ -30,32 +30,23 @@ impl Reports {
         Ok((raw.media_type.clone(), chunks))
     }
 
-    /// Streams the incident bundle as JSON. Ratings are withheld until the incident is closed.
+    /// Streams the incident bundle as JSON.
     pub async fn download_bundle(
         &self,
         session: &Session,
         slug: &Slug,
     ) -> Result<BoxStream<'static, io::Result<String>>, ApiError> {
         let (ledger, state, _) = self.access.authorize_read(session, slug).await?;
-        let withhold_ratings =
-            state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
-        let mut outline = load_outline(
-            self.store.as_ref(),
-            self.bodies.as_ref(),
-            &ledger,
-            slug,
-            withhold_ratings,
-        )
-        .await
-        .map_err(failed)?;
+        let mut outline = load_outline(self.store.as_ref(), self.bodies.as_ref(), &ledger, slug)
+            .await
+            .map_err(failed)?;
         outline.participants = self.access.describe_participants(&ledger, &state).await?;
         self.audit.record_export(session, slug, "Bundle").await?;
         Ok(stream_bundle(outline, self.bodies.clone()))
     }
 
-    /// Reads up to `limit` events after sequence number `after`, with ratings withheld. Returns
-    /// `None` if `known_redactions` is outdated: the caller must then discard the events it already
-    /// has.
+    /// Reads up to `limit` events after sequence number `after`. Returns `None` if
+    /// `known_redactions` is outdated: the caller must then discard the events it already has.
     pub async fn read_log(
         &self,
         session: &Session,
@@ -68,6 +59,6 @@ impl Reports {
         if redaction_count(&state) != known_redactions {
             return Ok(None);
         }
-        self.incidents.read_without_ratings(&ledger, after, limit).await.map(Some)
+        self.incidents.read_entries(&ledger, after, limit).await.map(Some)
     }
 }

@@ -190,6 +190,7 @@ impl<'a> Eraser<'a> {
         if self.shows_redacted(request, proof) {
             "Removed by a redaction".clone_into(&mut proof.title);
             proof.detail.clear();
+            proof.sentence.clear();
             proof.content = ProofContent::Outcome;
             return Ok(());
         }
@@ -204,6 +205,7 @@ impl<'a> Eraser<'a> {
             chart.svg.clear();
         }
         proof.title = title;
+        proof.sentence = self.erase_text(&proof.sentence);
         // The rest of the proof comes from evidence that is kept, so only the secret itself is
         // replaced there.
         edit_texts(proof, &|text| self.replace_secret(text))
