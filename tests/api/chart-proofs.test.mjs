@@ -33,10 +33,10 @@ async function queryBothMetrics() {
   return { ...incident, id };
 }
 
-test("a proof keeps the metric that its claim names, and calls a ramp a ramp", async () => {
+test("a proof keeps the metric that its claim names, and calls no ramp a step", async () => {
   const { id, prove } = await queryBothMetrics();
   const proof = await prove("The heap of web-1 grows to 80 MiB.", id);
-  assert.match(proof, /web-1 was 20 MiB at 13:00:00 and rose steadily starting at 13:11:00\. It was 80 MiB at 13:30:00/);
+  assert.match(proof, /web-1 was 20 MiB at 13:00:00 and 80 MiB at 13:30:00\./);
   assert.match(proof, /web-2 stayed at 24 MiB/);
   assert.match(proof, /1 other metric not shown/);
   assert.doesNotMatch(proof, /4,200/);

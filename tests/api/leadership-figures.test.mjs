@@ -68,6 +68,16 @@ test("every format says who led too much, how much and when", async () => {
   for (const file of files) assert.match(toText(file), headline);
 });
 
+test("an author's sentence replaces the headline in every format", async () => {
+  const { show, read } = await start();
+  const figure = await show("![; Ash was idle all the same.](E-1?sentence=own)");
+  assert.match(figure, /<b>Leadership per broker<\/b>[^]*Ash was idle all the same\.[^]*class="leadership-chart/);
+  for (const text of [figure, await read("post-mortem.md"), await read("post-mortem.tar")]) {
+    assert.match(text, /Ash was idle all the same\./);
+    assert.doesNotMatch(text, /2\.00 times/);
+  }
+});
+
 test("a range limits the headline and the counts", async () => {
   const { show, read } = await start();
   assert.doesNotMatch(toText(await show(`![](E-1?from=${at(25)}&to=${at(35)})`)), /\b60\b/);

@@ -77,7 +77,7 @@ test("the printed link creates one administrator, who gets a first chart in a fe
       const { state } = await (await ada.get("/i/first/state")).json();
       return Object.values(state.evidence).find(({ what: { run } }) => run.query.ask.text === query && run.progress.answered);
     });
-    assert.match(result.what.run.progress.answered.summary.headline.text, /^no change, 4$/);
+    assert.match(result.what.run.progress.answered.summary.headline.text, /^the value stayed at 4 from /);
     await page.getByRole("article", { name: `Evidence ${result.id}` }).locator(".chart svg").first().waitFor();
     assert.deepEqual(complaints, []);
   } finally {

@@ -54,6 +54,13 @@ test("a finding keeps the range and the series of its chart", async (context) =>
   assert.equal(copy.match(/<img[^>]*><\/p><p><a href="([^"]*)"/)?.[1], `${server.address}/i/${server.slug}/E-1`);
 
   await page.getByRole("link", { name: "Change figure of F-1" }).click();
+  await dialog.getByLabel("Sentence").fill("It never queued; not once.");
+  await dialog.locator("figure").getByText("It never queued; not once.").waitFor();
+  await dialog.getByRole("button", { name: "Save" }).click();
+  await changed.getByText("It never queued; not once.").waitFor();
+
+  await page.getByRole("link", { name: "Change figure of F-1" }).click();
+  assert.equal(await dialog.getByLabel("Sentence").inputValue(), "It never queued; not once.");
   await dialog.getByRole("button", { name: "Remove" }).click();
   await changed.waitFor({ state: "detached" });
   assert.deepEqual(complaints, []);

@@ -41,7 +41,7 @@ test("a source's configuration names fields that follow no convention", async (t
   const summarize = (fields) => rest.call("/logs", { stream: "logs", ...WINDOW, ...fields });
   const { patterns } = (await summarize({ show: "patterns" })).data;
   assert.deepEqual(patterns.map(({ template, count }) => [template, count]).sort(), [["card refused", 10], ["sale done", 90]]);
-  assert.match((await summarize({ show: "percentiles", field: "spent" })).headline, /(µs|\d s)$/);
+  assert.match((await summarize({ show: "percentiles", field: "spent" })).headline, /(µs|\d s)\b/);
   const { data } = await rest.call("/queries", { stream: "logs", query: "sev:error", ...WINDOW });
   assert.equal(data.lines[0].text, "card refused");
 });

@@ -21,24 +21,24 @@ async function run(text, from = "13:00", to = "14:00") {
 /** The numbers of the headline, and the highest label of the value axis. */
 async function read(id) {
   const [page, drawing] = await Promise.all([id, `${id}/chart.svg`].map(async (path) => (await ada.get(`/i/${slug}/${path}`)).text()));
-  const [, headline] = /class="outcome">\w+ at 13:30:00 (.*?)</.exec(page);
+  const [, first, last] = /class="outcome">the value was (\S+) at 13:00:00 and (\S+) at 14:00:00/.exec(page);
   const [, tick] = [...drawing.matchAll(/text-anchor="end"[^>]*>([^<]+)</g)].at(-1);
-  return [headline, tick];
+  return [first, last, tick];
 }
 
 test("a share is a percentage, and a quotient above 1 is not", async () => {
-  assert.deepEqual(await read(await run("disk_used_bytes / disk_size_bytes")), ["from 4% to 29.8%", "30%"]);
-  assert.deepEqual(await read(await run("100 * disk_used_bytes / disk_size_bytes")), ["from 4% to 29.8%", "30%"]);
-  assert.deepEqual(await read(await run("disk_size_bytes / disk_used_bytes")), ["from 25 to 3.36", "25"]);
+  assert.deepEqual(await read(await run("disk_used_bytes / disk_size_bytes")), ["4%", "29.8%", "30%"]);
+  assert.deepEqual(await read(await run("100 * disk_used_bytes / disk_size_bytes")), ["4%", "29.8%", "30%"]);
+  assert.deepEqual(await read(await run("disk_size_bytes / disk_used_bytes")), ["25", "3.36", "25"]);
 });
 
 test("the headline follows the unit that is set", async () => {
   const evidence = await run("disk_used_bytes / 1000");
   await ada.send("set-unit", { slug, evidence, unit: "ratio" });
-  assert.deepEqual(await read(evidence), ["from 4% to 29.8%", "30%"]);
+  assert.deepEqual(await read(evidence), ["4%", "29.8%", "30%"]);
   const share = await run("max(disk_used_bytes / disk_size_bytes)");
   await ada.send("set-unit", { slug, evidence: share, unit: "none" });
-  assert.deepEqual(await read(share), ["from 0.04 to 0.298", "0.3"]);
+  assert.deepEqual(await read(share), ["0.04", "0.298", "0.3"]);
 });
 
 test("shares differ by percentage points", async () => {

@@ -81,5 +81,7 @@ test("a volume that filled up and was then emptied fell from its ceiling", async
   const prometheus = await serveSamples(writeSamples([{ name: "space", labels: 'job="kubelet"', value }]));
   context.after(() => prometheus.stop());
   const { query } = await connect(context, { metrics: describeSource("prometheus", prometheus.url) });
-  assert.match(JSON.stringify(await query("metrics", "space", { from: minute(0), to: minute(END_MINUTE) })), /fell at 10:20:00 from 100 to 10\b/);
+  const reply = JSON.stringify(await query("metrics", "space", { from: minute(0), to: minute(END_MINUTE) }));
+  assert.match(reply, /a high of 100 at 10:18:00, and was 10 at [\d:]+, with a step down at 10:20:00/);
+  assert.match(reply, /"kind":"fell","at":"[^"]*T10:20:00Z"[^}]*"before":100,"after":10\b/);
 });

@@ -42,6 +42,8 @@ pub struct FigureForm {
     /// The Markdown of a figure, of which only the subject and its evidence count.
     shows: String,
     caption: String,
+    /// Empty for the sentence that Inquest writes.
+    sentence: String,
     from: String,
     to: String,
     hidden_series: Vec<String>,
@@ -122,6 +124,7 @@ impl FigureForm {
             figure.about.clone_from(&original.about);
         }
         self.caption.trim().clone_into(&mut figure.caption);
+        figure.sentence = Some(self.sentence.trim().to_owned()).filter(|text| !text.is_empty());
         figure.lines = parse_lines(&self.lines).map_err(refuse)?;
         figure.hidden_series.clone_from(&self.hidden_series);
         figure.marks = self.parse_marks(state, &original)?;

@@ -7,7 +7,6 @@ pub(crate) mod comparison;
 pub(crate) mod details;
 pub(crate) mod diagnosis;
 pub(crate) mod dialogs;
-mod extreme;
 pub(crate) mod figures;
 mod heading;
 pub(crate) mod lines;

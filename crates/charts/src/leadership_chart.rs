@@ -51,6 +51,8 @@ pub struct LeadershipChart {
     pub window: Option<Window>,
     /// Whether a figure has lanes alone, over all of `window`, to line up with the charts next to it.
     pub fills_window: bool,
+    /// Whether a figure has its author's sentence in place of the headline.
+    pub omits_headline: bool,
     /// The time of the bars.
     pub at: Micros,
     /// Whether the chosen time is the present.

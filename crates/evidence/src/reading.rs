@@ -3,6 +3,7 @@
 
 mod build;
 mod changes;
+mod course;
 mod export;
 mod headline;
 pub mod onset;
@@ -16,7 +17,8 @@ mod summary;
 
 #[cfg(feature = "readers")]
 pub(crate) use changes::is_counter_name;
-pub use changes::{rank_changes, rank_changes_in, rank_changes_with};
+pub use changes::{rank_changes, rank_changes_with};
+pub use course::{Course, Step};
 pub use shift::{Shift, ShiftKind};
 pub use summary::MAX_SUMMARY_BYTES;
 
@@ -64,7 +66,7 @@ pub struct Reason {
 /// found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Headline {
-    /// A number as the source sent it, or a short phrase.
+    /// A number as the source sent it, a short phrase, or the sentence of a [`Course`].
     pub text: String,
     /// For example `ms`, `requests` or `hits or more`; empty if unknown.
     pub unit: String,

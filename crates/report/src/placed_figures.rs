@@ -28,7 +28,7 @@ pub fn resolve_figure(state: &State, figure: &Figure) -> FigureRequest {
     let mut request = FigureRequest::new(figure, basis);
     request.evidence = evidence;
     request.warning = find_warning(state, request.figure.subject)
-        .or_else(|| warn_of_caption(state, &request.figure.caption))
+        .or_else(|| warn_of_caption(state, &request.figure.join_typed_texts()))
         .or_else(|| warn_of_dispute(state, &request.figure))
         .map(str::to_owned);
     if let Some(obstacle) = obstacles::find_obstacle(state, &request) {
@@ -213,7 +213,7 @@ fn warn_of_dispute(state: &State, figure: &Figure) -> Option<&'static str> {
     if is_disputed(figure.subject) {
         return Some("Disputed finding");
     }
-    let cited = citations(&figure.caption);
+    let cited = citations(&figure.join_typed_texts());
     cited.iter().any(|(id, _)| is_disputed(*id)).then_some("Caption depends on a disputed finding")
 }
 

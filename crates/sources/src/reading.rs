@@ -65,7 +65,7 @@ pub(super) fn warn_of_hidden_spikes(spec: &QuerySpec) -> Option<Remark> {
     })
 }
 
-/// Names the largest change before the end of the data.
+/// States the values before the end of the data.
 fn write_headline(reading: &mut Reading, query: &Query) {
     let last_match = reading.cut_at_data_end(query).and_then(|end| end.last_match);
     let counters = match &reading.data {
@@ -127,7 +127,7 @@ mod tests {
         );
         assert_eq!(
             reading.headline.text,
-            "no matches after 00:30:00; rose at 00:20:00 from 0 to 40"
+            "no matches after 00:30:00; the value was 0 at 00:00:00 and 40 at 00:29:00, with a step up at 00:20:00"
         );
     }
 }

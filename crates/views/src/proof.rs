@@ -50,6 +50,9 @@ pub struct Proof {
     pub title: String,
     /// Says which part this is, such as "First of 35 like it, until 03:29:31". May be empty.
     pub detail: String,
+    /// What the author of a report says in place of a chart's description or headline. May be empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub sentence: String,
     pub content: ProofContent,
     /// The cited lines that need a figure of their own, such as those of other evidence. These have no
     /// further proofs themselves.
@@ -69,6 +72,7 @@ impl Proof {
             evidence,
             title,
             detail,
+            sentence: String::new(),
             content,
             further: Vec::new(),
             origin: String::new(),

@@ -28,8 +28,8 @@ after(() => Promise.all([browser?.close(), server?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const list = (name, scope = page) => scope.getByRole("list", { name, exact: true });
-const seriesRows = (scope = page) => list("Single series", scope).locator("> li > .single-lead");
-const faultyRow = () => list("Services").locator(`#service-${leak.cause_service}`);
+const seriesRows = (scope = page) => scope.getByRole("rowgroup", { name: "Metrics" }).getByRole("row").filter({ has: scope.locator("a.fact") });
+const faultyRow = () => seriesRows().filter({ hasText: leak.cause_service }).first();
 const findDeploy = () => list("Latest changes").getByRole("listitem").filter({ hasText: `${leak.cause_service} 1.3.0 deployed` });
 
 async function waitForLeads() {
@@ -40,21 +40,20 @@ async function waitForLeads() {
 step("a new incident has its first leads after two clicks", async () => {
   await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "What changed" }).click();
   await page.getByRole("button", { name: "Compare", exact: true }).click();
-  await faultyRow().getByText("timeout exceeded when trying to connect").first().waitFor({ state: "attached", timeout: 180_000 });
+  await page.getByRole("rowgroup", { name: "Logs" }).getByText("timeout exceeded when trying to connect").first().waitFor({ state: "attached", timeout: 180_000 });
   await waitForLeads();
-  assert.ok((await list("Services").locator("h3 > a").allInnerTexts()).slice(0, 3).includes(leak.cause_service));
+  assert.match(await list("Metrics that moved").innerText(), new RegExp(leak.cause_service));
   await findDeploy().waitFor();
-  await page.getByRole("figure", { name: "Services involved" }).getByText("gateway calls checkout").waitFor({ state: "attached" });
   assert.deepEqual(await findBarriers(page), []);
 });
 
-step("a deploy goes to the timeline, and a service becomes a finding that cites its rows", async () => {
+step("a deploy goes to the timeline, and a metric becomes a finding that cites its row", async () => {
   await findDeploy().locator("summary").click();
   await findDeploy().getByRole("button", { name: "Add to timeline" }).click();
   await findDeploy().locator('a[data-item^="M-"]').waitFor();
 
-  await faultyRow().getByRole("heading").getByRole("link", { name: leak.cause_service }).click();
-  await faultyRow().getByRole("link", { name: "Record finding" }).click();
+  await list("Metrics that moved").locator("summary").first().click();
+  await list("Metrics that moved").getByRole("link", { name: "Record finding" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
   await page.getByText("F-1 saved").waitFor();
   const { state } = await (await server.ada.get(`/i/${slug}/state`)).json();
@@ -64,21 +63,20 @@ step("a deploy goes to the timeline, and a service becomes a finding that cites 
 step("a lead is dismissed for everyone, and restored", async () => {
   const other = await server.open(browser, server.ben, `/i/${slug}/changes?all_metrics=true`);
   const count = await seriesRows(other.page).count();
-  await page.getByRole("link", { name: /^Single series/ }).click();
   await seriesRows().first().locator("summary").click();
   await seriesRows().first().getByRole("button", { name: /^Dismiss/ }).click();
-  await other.page.locator(".single-lead.dismissed").waitFor();
+  await other.page.locator("tr.dismissed").waitFor();
   await other.page.reload();
   await hydrated(other.page);
   assert.equal(await seriesRows(other.page).count(), count - 1);
-  await page.getByRole("button", { name: "Undo dismissal" }).click();
+  await seriesRows().first().getByRole("button", { name: "Undo dismissal" }).first().click();
   await seriesRows(other.page).nth(count - 1).waitFor();
   await other.context.close();
 });
 
 step("a lead opens as a query, and the metric browser finds another", async () => {
-  await seriesRows().first().getByRole("link").first().click();
-  await page.locator(".result > .headline").getByText(/rose (steadily )?(starting )?at 21:5\d:\d\d.* from /).waitFor();
+  await seriesRows().filter({ hasText: /wait/i }).locator("a.fact[data-run]").first().click();
+  await page.locator(".result > .headline").getByText(/was .+ at 21:\d\d:\d\d.* at 2[12]:\d\d:\d\d/).waitFor();
 
   await chooseFromMenu(page, "Browse", "Metrics");
   await page.getByLabel("Search metrics").fill("waiting pool");

@@ -10,8 +10,8 @@ use super::notices::{render_link, render_notices};
 use super::result::{
     LoadedResult, has_chart, has_result, load_result, render_result, render_result_with,
 };
+use super::tally;
 use super::views::{Renderer, ViewProps, find_opened_line, find_view};
-use super::{extreme, tally};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{FindingForm, OpenedLine, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
@@ -215,15 +215,13 @@ fn render_pending(record: &EvidencePage, context: StreamContext) -> Option<AnyVi
 fn render_headline(shown: &ResultDisplay, result: &LoadedResult) -> Option<AnyView> {
     use ResultKind::{NoData, TrueZero, UnprovenZero, Value};
     let loaded = result.as_ref().and_then(|result| result.as_ref().ok());
-    let extreme = loaded.and_then(|view| extreme::describe(&shown.headline, &view.holds));
-    let aside = extreme.map(|text| format!(" ({text})"));
     // Missing parts have their own notice.
     let shown = ResultDisplay { missing: Vec::new(), ..shown.clone() };
     // The headline of several series starts with the name of one, which must keep its case.
     let is_sentence =
         matches!(loaded.map(|view| &view.holds), Some(ResultContent::Series { total: 1, .. }));
     matches!(shown.sign, Value | TrueZero | UnprovenZero | NoData).then(|| {
-        view! { <p class="headline" class:lone-series=is_sentence><OutcomeBadge shown/>{aside}</p> }
+        view! { <p class="headline" class:lone-series=is_sentence><OutcomeBadge shown/></p> }
             .into_any()
     })
 }

@@ -3,7 +3,7 @@
 
 use crate::api::figures::{ChangeFigure, PreviewFigure};
 use crate::ui::dialog::{Dialog, DialogRequest};
-use crate::ui::field::{Checkbox, SelectField, TextField, hidden};
+use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, hidden};
 use crate::ui::form::CommandForm;
 use crate::ui::list::CollectView;
 use crate::ui::proof_preview::render_proof_preview;
@@ -38,6 +38,7 @@ pub(super) fn change_figure(request: &DialogRequest<'_>) -> Option<Dialog> {
     ];
     let options = list_subjects(request.state, &resolved);
     let caption = figure.caption.clone();
+    let sentence = figure.sentence.clone().unwrap_or_default();
     let lines = format_lines(&figure.lines);
     let hint = "As in a citation, such as 4-9, 12. Leave it empty to let Inquest choose.";
     let [from, to] = [figure.from, figure.to].map(|at| at.map(Micros::rfc3339).unwrap_or_default());
@@ -51,6 +52,13 @@ pub(super) fn change_figure(request: &DialogRequest<'_>) -> Option<Dialog> {
                 {place}
                 <SelectField name="figure[shows]" label="Shows" options/>
                 <TextField name="figure[caption]" label="Caption" value=caption placeholder="The usual title"/>
+                <TextAreaField
+                    name="figure[sentence]"
+                    label="Sentence"
+                    value=sentence
+                    placeholder="Your own words, in place of what Inquest says about the figure"
+                    rows=2
+                />
                 <div data-group="lines">
                     <TextField name="figure[lines]" label="Lines" value=lines hint/>
                 </div>

@@ -155,6 +155,16 @@ impl FigureOptions {
         chosen.or(self.view.as_ref().map(|view| &view.hidden_series)).map_or(&[], Vec::as_slice)
     }
 
+    /// Whether an author's sentence takes the place of the one that Inquest would write.
+    fn has_own_sentence(&self) -> bool {
+        self.presentation.figure.as_ref().is_some_and(|figure| figure.sentence.is_some())
+    }
+
+    /// The text alternative of a drawing. An author's sentence stands beside it, for every reader.
+    fn label_drawing<'a>(&self, description: &'a str) -> &'a str {
+        if self.has_own_sentence() { "Chart" } else { description }
+    }
+
     /// Whether a person has seen or chosen the series, so that none is left out as irrelevant.
     fn has_chosen_series(&self) -> bool {
         self.view.is_some() || !self.list_hidden_names().is_empty()

@@ -1,6 +1,7 @@
 //! Titles a query. A query of metrics is named after its metric, and is never put into words, because
 //! a paraphrase that misses one operator describes another measurement.
 
+mod calls;
 mod kafka;
 mod outline;
 mod search;
@@ -46,14 +47,8 @@ pub fn query_title(spec: &QuerySpec) -> String {
 /// Like [`query_title`], with the title of `description` in place of the metric's name.
 pub fn title_described_query(spec: &QuerySpec, description: &MetricDescription) -> String {
     let title = match spec {
-        QuerySpec::PromqlRange { text, .. } if lists_broker_scrapes(text) => {
-            "Successful scrapes per broker".to_owned()
-        }
-        QuerySpec::PromqlRange { text, .. } if covers_request_path(text) => {
-            "Request path metrics".to_owned()
-        }
         QuerySpec::PromqlRange { text, .. } | QuerySpec::PromqlInstant { text } => {
-            self::kafka::title_leadership(text).unwrap_or_else(|| title_metrics(text, description))
+            self::kafka::title_known_query(text).unwrap_or_else(|| title_metrics(text, description))
         }
         QuerySpec::QueryString { text, .. } => format!("Logs matching {text}"),
         QuerySpec::QueryDsl { index, text, .. } => match (spec.exploration(), spec.kql()) {
@@ -129,19 +124,6 @@ pub fn title_line_with(
     details.extend((!filters.is_empty()).then(|| shorten(&filters, MAX_TITLE_CHARS)));
     let known = outline.find_use().and_then(|used| find_title(&used.metric));
     add_details(shorten(&outline.name(known.as_deref()), MAX_TITLE_CHARS), &details)
-}
-
-fn covers_request_path(query: &str) -> bool {
-    let query = query.to_ascii_lowercase();
-    // A generated query is recognized even if the source lacks some of the timers.
-    query.starts_with("label_replace(last_over_time(") && query.contains("request=~\"")
-        || ["requestqueuetime", "localtime", "remotetime"].iter().all(|stage| query.contains(stage))
-}
-
-fn lists_broker_scrapes(query: &str) -> bool {
-    query.starts_with("group by (pod, ")
-        && query.contains(") (count_over_time(")
-        && query.contains("request=~\"")
 }
 
 #[cfg(test)]

@@ -1,10 +1,9 @@
-//! Ranks the series of a result by how much they changed, and names the largest change.
+//! Ranks the series of a result by how much they changed, and states the values of the first.
 
+use super::onset::Sample;
 use super::range::Range;
-use super::shift::{
-    DOMINANCE, MIN_POINTS, Shift, ShiftKind, find_shift, find_typical, relative_change,
-};
-use super::{Data, Outcome, Point, Reading, Series};
+use super::shift::{MIN_POINTS, Shift, ShiftKind, find_shift, find_typical};
+use super::{Course, Data, Outcome, Point, Reading, Series, Step};
 use crate::telemetry::unit_of_name;
 use crate::time::{Micros, Window};
 use std::collections::BTreeMap;
@@ -19,15 +18,11 @@ const MAX_NAME_CHARS: usize = 60;
 
 /// Returns the position and the change of each series that changed, the largest change first.
 pub fn rank_changes(series: &[Series]) -> Vec<(usize, Shift<'_>)> {
-    rank_changes_in(series, None)
+    rank_changes_with(series, None, &[])
 }
 
-/// Like [`rank_changes`]. The time range of the query shows whether all series ended early.
-pub fn rank_changes_in(series: &[Series], window: Option<Window>) -> Vec<(usize, Shift<'_>)> {
-    rank_changes_with(series, window, &[])
-}
-
-/// Like [`rank_changes_in`]. `counters` marks the series that are counters although they have no name.
+/// Like [`rank_changes`]. The time range of the query shows whether all series ended early, and
+/// `counters` marks the series that are counters although they have no name.
 pub fn rank_changes_with<'a>(
     series: &'a [Series],
     window: Option<Window>,
@@ -89,8 +84,7 @@ impl Data {
 }
 
 impl Reading {
-    /// Makes the headline of series over time name their largest change, or say that there is none:
-    /// `web-2 rose at 13:30:00 from 0.04 to 0.9`. The numbers come last, so that the unit follows.
+    /// Makes the headline of series over time state the values of the one that changed most.
     ///
     /// `window` is the time range of the query, if it is known.
     pub fn describe_change(&mut self, window: Option<Window>) {
@@ -99,20 +93,30 @@ impl Reading {
 
     /// Like [`Self::describe_change`], with the `counters` of [`rank_changes_with`].
     pub fn describe_change_with(&mut self, window: Option<Window>, counters: &[bool]) {
-        let (Outcome::Value, Data::Series { series }) = (self.outcome, &self.data) else { return };
-        let Some(span) = Span::of(series) else { return };
-        let window = window.unwrap_or(span.window);
-        let ranked = score_changes(series, span, Some(window), counters);
-        let describe_largest = || {
-            let (_, index, shift) = ranked.first()?;
-            let others = describe_others(series, &ranked).map(|text| text + "; ");
-            let largest = describe(series.get(*index)?, series, shift, window);
-            Some(others.unwrap_or_default() + &largest)
-        };
-        let text = describe_largest().or_else(|| describe_unchanged(series, span, window));
-        if let Some(text) = text {
+        if let Some(text) = self.describe_course(window, counters) {
             self.headline.text = text;
         }
+    }
+
+    /// The text of such a headline. `None` unless the result has series over time that are not all zero.
+    pub fn describe_course(&self, window: Option<Window>, counters: &[bool]) -> Option<String> {
+        let (Outcome::Value, Data::Series { series }) = (self.outcome, &self.data) else {
+            return None;
+        };
+        let span = Span::of(series)?;
+        let window = window.unwrap_or(span.window);
+        let (one, step) = match rank_changes_with(series, Some(window), counters).first() {
+            Some((index, shift)) => (series.get(*index)?, shift.to_step()),
+            None => match find_widest(series) {
+                None if series.len() > 1 => return describe_constants(series, span, window),
+                widest => (widest.or(series.first())?, None),
+            },
+        };
+        let subject = match series.len() {
+            1 => "the value".to_owned(),
+            count => format!("{} (one of {count} series)", name_series(one, series)),
+        };
+        Some(format!("{} {}", subject.trim_start(), describe_values(one, step, window)?))
     }
 }
 
@@ -222,86 +226,39 @@ pub(crate) fn is_counter_name(name: &str) -> bool {
         || histogram.is_some_and(|family| !unit_of_name(family).is_empty())
 }
 
-/// What the headline must add, so that the series with the largest change does not stand for all.
-fn describe_others(series: &[Series], ranked: &[Scored<'_>]) -> Option<String> {
-    let ((score, index, largest), others) = ranked.split_first().filter(|_| series.len() > 1)?;
-    let comparable = others.iter().take_while(|other| DOMINANCE * other.0 >= *score).count();
-    if let Some((_, other, shift)) = others.first().filter(|_| comparable == 1) {
-        return Some(format!("{} {}", name_series(series.get(*other)?, series), shift.verb()));
-    }
-    if comparable > 1 {
-        return Some(count_directions(ranked, series.len()));
-    }
-    // A series can swing widely without a clear change, and then dominates the chart.
-    let (highest, high) = Range::of(series).highest?;
-    let (_, low) = Range::of(std::slice::from_ref(highest)).lowest?;
-    let (own, low, high) = (series.get(*index)?, low.value.value(), high.value.value());
-    let is_dominant = !std::ptr::eq(own, highest)
-        && own.label("__name__") == highest.label("__name__")
-        && high - low > DOMINANCE * largest.size()
-        && relative_change(low, high) > largest.relative_size();
-    is_dominant.then(|| format!("{} varied more", name_series(highest, series)))
-}
-
-/// Such as `3 of 8 series rose, 1 ended`.
-fn count_directions(ranked: &[Scored<'_>], total: usize) -> String {
-    let mut counts: Vec<(&str, usize)> = Vec::new();
-    for (_, _, shift) in ranked {
-        let verb = match shift.kind {
-            ShiftKind::Appeared | ShiftKind::Ended => shift.verb(),
-            ShiftKind::Reset => "restarted",
-            _ => Shift { kind: ShiftKind::Step, ..*shift }.verb(),
-        };
-        match counts.iter_mut().find(|(known, _)| *known == verb) {
-            Some((_, count)) => *count += 1,
-            None => counts.push((verb, 1)),
-        }
-    }
-    let parts = counts.iter().enumerate().map(|(position, (verb, count))| match position {
-        0 => format!("{count} of {total} series {verb}"),
-        _ => format!("{count} {verb}"),
-    });
-    parts.collect::<Vec<_>>().join(", ")
-}
-
-fn describe(one: &Series, all: &[Series], shift: &Shift<'_>, window: Window) -> String {
-    let (name, began) = (name_series(one, all), format_time(shift.began, window));
-    let is_last = one.points.last().is_some_and(|last| last.at == shift.began);
-    let mut when = match shift.kind {
-        ShiftKind::Trend => String::new(),
-        ShiftKind::Ramp | ShiftKind::Uneven => format!(" starting at {began}"),
-        ShiftKind::Step | ShiftKind::Spike if is_last => format!(" at {began} (last sample only)"),
-        _ => format!(" at {began}"),
+/// The series whose values lie furthest apart. `None` if all are constant.
+fn find_widest(series: &[Series]) -> Option<&Series> {
+    let measure_spread = |one: &Series| {
+        let range = Range::of(std::slice::from_ref(one));
+        Some(range.highest?.1.value.value() - range.lowest?.1.value.value())
     };
-    when.extend(shift.until.map(|until| format!(" (until {})", format_time(until, window))));
-    let values = match [shift.before, shift.after].map(|point| point.map(|it| it.value.text())) {
-        [Some(before), Some(after)] => format!(" from {before} to {after}"),
-        [before, after] => format!(", typically {}", before.or(after).unwrap_or_default()),
-    };
-    format!("{name} {}{when}{values}", shift.verb()).trim_start().to_owned()
+    let spreads = series.iter().rev().filter_map(|one| Some((measure_spread(one)?, one)));
+    let varying = spreads.filter(|(spread, _)| *spread > 0.0);
+    varying.max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, widest)| widest)
 }
 
-/// Series that all begin late or end early do not differ from each other, but that is still news.
-fn describe_unchanged(series: &[Series], span: Span, window: Window) -> Option<String> {
+/// The values keep the source's digits, and are rounded when they are shown.
+fn describe_values(series: &Series, step: Option<Step>, window: Window) -> Option<String> {
+    let samples =
+        series.points.iter().map(|point| Sample { at: point.at, value: point.value.value() });
+    let course = Course::new(samples.filter(|sample| sample.value.is_finite()), step)?;
+    let find_text = |sample: Sample| {
+        let point = series.points.iter().find(|point| point.at == sample.at);
+        point.map_or_else(|| sample.value.to_string(), |point| point.value.text().to_owned())
+    };
+    Some(course.describe(find_text, |at| format_time(at, window)))
+}
+
+/// None of several constant series stands for the others, so this gives the range of them all.
+fn describe_constants(series: &[Series], span: Span, window: Window) -> Option<String> {
     let range = Range::of(series);
-    let (low, high) = (range.lowest?.1, range.highest?.1);
-    let (verdict, values) = if low.value.value() == high.value.value() {
-        ("no change", low.value.text().to_owned())
+    let (low, high) = (&range.lowest?.1.value, &range.highest?.1.value);
+    let [start, end] = [span.window.start, span.window.end].map(|at| format_time(at, window));
+    let (count, time) = (series.len(), format!("from {start} to {end}"));
+    Some(if low.value() == high.value() {
+        format!("each of {count} series stayed at {} {time}", low.text())
     } else {
-        ("no clear change", format!("{} to {}", low.value.text(), high.value.text()))
-    };
-    let Window { start, end } = span.window;
-    let since = span.is_gap(window.start, start).then(|| format_time(start, window));
-    let until = span.is_gap(end, window.end).then(|| format_time(end, window));
-    let count =
-        if series.len() > 1 { format!(" in {} series", series.len()) } else { String::new() };
-    Some(match (since, until) {
-        (None, None) => format!("{verdict}{count}, {values}"),
-        (Some(since), None) => format!("data{count} began at {since}, {values}"),
-        (None, Some(until)) => format!("data{count} ended at {until}, {values}"),
-        (Some(since), Some(until)) => {
-            format!("{verdict}{count} (the data begins at {since} and ends at {until}), {values}")
-        }
+        format!("each of {count} series was constant {time}, {} to {}", low.text(), high.text())
     })
 }
 

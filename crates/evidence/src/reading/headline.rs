@@ -2,6 +2,7 @@
 
 #[cfg(feature = "readers")]
 use super::Total;
+use super::course::StatedCourse;
 use super::range::Range;
 use super::{Headline, Series};
 use crate::telemetry::unit_of_name;
@@ -78,10 +79,17 @@ impl Headline {
     pub fn phrase(&self) -> String {
         if self.unit.is_empty() || self.unit == SHARE_UNIT {
             self.text.clone()
+        } else if let Some(course) = StatedCourse::parse(&self.text) {
+            course.rewrite(|value, _| attach_unit(value, &self.unit))
         } else {
             format!("{} {}", self.text, self.unit)
         }
     }
+}
+
+/// A sentence repeats its unit, so a rate is written briefly, as on a chart.
+pub(super) fn attach_unit(value: &str, unit: &str) -> String {
+    format!("{value} {unit}").replace(" per second", "/s").trim_end().to_owned()
 }
 
 /// The unit shared by all metric names, or an empty string. PromQL functions drop the name, and

@@ -1,12 +1,14 @@
 //! Rounds a headline for display. The stored headline keeps the source's digits.
 
 use super::Headline;
-use super::headline::SHARE_UNIT;
+use super::course::StatedCourse;
+use super::headline::{SHARE_UNIT, attach_unit};
 use crate::display::{SIGNIFICANT_DIGITS, format_percent_with_digits, format_with_digits};
 
 /// Enough to tell any two `f64` values apart.
 const MAX_DIGITS: usize = 17;
-/// The numbers end a headline, and follow the last of these.
+/// The numbers that end a headline follow the last of these. Only the stored headlines of releases up
+/// to 0.8.0 have the words.
 const NUMBER_PREFIXES: [&str; 3] = [", ", " from ", " typically "];
 
 impl Headline {
@@ -14,6 +16,9 @@ impl Headline {
     /// A share becomes a percentage, as on its chart. A phrase is returned unchanged.
     #[must_use]
     pub fn rounded(&self) -> Self {
+        if let Some(course) = StatedCourse::parse(&self.text) {
+            return Self::new(round_course(&course, &self.unit), "");
+        }
         let ends = NUMBER_PREFIXES.map(|word| Some(self.text.rsplit_once(word)?.1));
         let numbers = ends.into_iter().flatten().min_by_key(|end| end.len()).unwrap_or(&self.text);
         let prefix = self.text.strip_suffix(numbers).unwrap_or_default();
@@ -32,6 +37,23 @@ impl Headline {
         };
         Self { text: format!("{prefix}{range}"), unit }
     }
+}
+
+/// Gives each value its unit, and adds digits until the lowest and the highest differ.
+fn round_course(course: &StatedCourse<'_>, unit: &str) -> String {
+    let format = |value: f64, digits: usize| match unit {
+        SHARE_UNIT => format_percent_with_digits(100.0 * value, digits),
+        "%" => format_percent_with_digits(value, digits),
+        _ => {
+            let (divisor, unit) = scale_unit(unit, value.abs());
+            attach_unit(&format_with_digits(value / divisor, digits), &unit)
+        }
+    };
+    let low = course.list_values().fold(f64::MAX, f64::min);
+    let high = course.list_values().fold(f64::MIN, f64::max);
+    let digits = (SIGNIFICANT_DIGITS..=MAX_DIGITS)
+        .find(|digits| format(low, *digits) != format(high, *digits));
+    course.rewrite(|_, value| format(value, digits.unwrap_or(SIGNIFICANT_DIGITS)))
 }
 
 /// Adds digits until the two ends differ.
@@ -72,6 +94,21 @@ mod tests {
                 "a, b fell at 13:30:00 from 1.2345 to 0.5",
                 "s",
                 "a, b fell at 13:30:00 from 1.23 to 0.5 s",
+            ),
+            (
+                "a was 0.0123 at 9 Sep 23:50, had a high of 2.345678 at 10 Sep 00:10, and was 0 at 10 Sep 00:20",
+                "s",
+                "a was 12.3 ms at 9 Sep 23:50, had a high of 2.35 s at 10 Sep 00:10, and was 0 s at 10 Sep 00:20",
+            ),
+            (
+                "a was 0.99912 at 13:00:00 and 0.99934 at 13:30:00",
+                "",
+                "a was 0.9991 at 13:00:00 and 0.9993 at 13:30:00",
+            ),
+            (
+                "a stayed at 73400320 from 13:00:00 to 13:30:00",
+                "bytes per second",
+                "a stayed at 73.4 MB/s from 13:00:00 to 13:30:00",
             ),
             ("73400320", "bytes per second", "73.4 MB per second"),
             ("1000000 to 2468320000", "ns", "0.001 to 2.47 s"),

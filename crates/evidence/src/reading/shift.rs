@@ -63,7 +63,7 @@ const CLEARLY_LARGER: f64 = 2.0;
 /// How often the start of a change and the level before it are estimated from each other.
 const MAX_REFINEMENTS: usize = 4;
 /// A movement this many times as large as a change is the news instead.
-pub(super) const DOMINANCE: f64 = 4.0;
+const DOMINANCE: f64 = 4.0;
 /// A value that repeats for this long is no single scrape that several steps show.
 const MIN_REST_SECS: i64 = 60;
 /// A rest at zero that takes a smaller share of a fall is only a dip within it.
@@ -123,7 +123,7 @@ impl<'a> Shift<'a> {
         relative_change(before, after)
     }
 
-    /// What happened, in one or two words.
+    /// The kind of change, as REST and MCP document it. Screens and reports state values instead.
     pub fn verb(&self) -> &'static str {
         let (before, after) = self.values();
         match (self.kind, after > before) {
@@ -248,7 +248,7 @@ pub(super) fn find_typical(series: &Series) -> Option<&Point> {
 }
 
 /// The difference as a share of the larger value.
-pub(super) fn relative_change(before: f64, after: f64) -> f64 {
+fn relative_change(before: f64, after: f64) -> f64 {
     if before == after { 0.0 } else { (after - before).abs() / before.abs().max(after.abs()) }
 }
 

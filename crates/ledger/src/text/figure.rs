@@ -11,6 +11,7 @@
 //! | `E-91?style=key` | A higher chart, with the impact, the alert and its threshold |
 //! | `F-3?of=E-7` | This evidence of a finding, without the choices of the finding's author |
 //! | `E-28 "timed out after 4000 ms"` | The lines or series that match these words |
+//! | `E-91?sentence=own` | What follows the caption's first `;`, in place of Inquest's sentence |
 //!
 //! Texts are escaped only with backslashes and percent-encoding, which a redaction sees through.
 
@@ -30,6 +31,8 @@ use std::ops::Range;
 const MAX_CAPTION_CHARS: usize = 500;
 /// This many characters fit on one line beneath a printed chart.
 pub(crate) const MAX_LABEL_CHARS: usize = 60;
+/// An author's sentence follows the caption and this, where a search and the number check find it.
+const SENTENCE_SEPARATOR: char = ';';
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Figure {
@@ -41,6 +44,9 @@ pub struct Figure {
     pub evidence: Option<EvidenceId>,
     /// Plain text. It is empty for the usual title.
     pub caption: String,
+    /// Plain text that takes the place of Inquest's sentence about what the figure shows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sentence: Option<String>,
     /// Words that choose the lines or series, as those of a finding do. They are not printed.
     pub about: String,
     pub from: Option<Micros>,
@@ -101,6 +107,7 @@ impl Figure {
             subject,
             evidence: None,
             caption: String::new(),
+            sentence: None,
             about: String::new(),
             from: None,
             to: None,
@@ -125,7 +132,37 @@ impl Figure {
             words if words.is_empty() => words,
             words => format!(" \"{words}\""),
         };
-        format!("![{}]({}{about})", escape(&self.caption, "\\`[]<|"), self.write_destination())
+        let special = "\\`[]<|";
+        let words = match &self.sentence {
+            Some(sentence) => {
+                let caption = escape(&self.caption, &format!("{special}{SENTENCE_SEPARATOR}"));
+                format!("{caption}{SENTENCE_SEPARATOR} {}", escape(sentence, special))
+            }
+            None => escape(&self.caption, special),
+        };
+        format!("![{words}]({}{about})", self.write_destination())
+    }
+
+    /// All that its author wrote for the reader: the caption and the sentence.
+    pub fn join_typed_texts(&self) -> String {
+        format!("{}\n{}", self.caption, self.sentence.as_deref().unwrap_or_default())
+    }
+
+    /// Takes the caption and the sentence from the source of an image, instead of the parser's events,
+    /// which would lose the stars of `2*3*4`.
+    fn read_typed_texts(&mut self, image: &str) {
+        let mut letters = find_bracketed(image).unwrap_or_default().chars().peekable();
+        let (mut caption, mut sentence) = (String::new(), None::<String>);
+        while let Some(letter) = letters.next() {
+            if letter == SENTENCE_SEPARATOR && self.sentence.is_some() && sentence.is_none() {
+                sentence = Some(String::new());
+                continue;
+            }
+            let escaped = letters.next_if(|next| letter == '\\' && next.is_ascii_punctuation());
+            sentence.as_mut().unwrap_or(&mut caption).push(escaped.unwrap_or(letter));
+        }
+        self.caption = join_words(&caption);
+        self.sentence = sentence.map(|text| join_words(&text)).filter(|text| !text.is_empty());
     }
 
     /// The chosen range, which is unbounded at an end that is not given.
@@ -164,9 +201,11 @@ pub(crate) fn check_figures(source: &str) -> Result<(), String> {
     }
     for FoundFigure { figure, .. } in figures {
         // Only typed captions have a limit, because a report adds the marks of doubtful numbers.
-        let is_long = figure.caption.chars().count() > MAX_CAPTION_CHARS;
-        let excess =
-            is_long.then(|| format!("the caption has more than {MAX_CAPTION_CHARS} characters"));
+        let typed = [("caption", Some(&figure.caption)), ("sentence", figure.sentence.as_ref())];
+        let excess = typed.into_iter().find_map(|(name, text)| {
+            (text?.chars().count() > MAX_CAPTION_CHARS)
+                .then(|| format!("the {name} has more than {MAX_CAPTION_CHARS} characters"))
+        });
         if let Some(problem) = figure.find_problem().or(excess) {
             return Err(format!("in the figure of {}, {problem}", figure.subject));
         }
@@ -211,8 +250,8 @@ fn search(source: &str) -> Search {
             {
                 depth += 1;
                 let Some(figure) = Figure::read_destination(&unguard(&dest_url)) else { continue };
-                let caption = source.get(range.clone()).and_then(read_caption).unwrap_or_default();
-                let figure = Figure { caption, about: unguard(&title), ..figure };
+                let mut figure = Figure { about: unguard(&title), ..figure };
+                figure.read_typed_texts(source.get(range.clone()).unwrap_or_default());
                 let next_break = if range.start < unbreakable_end { block_end } else { range.end };
                 search.figures.push(FoundFigure { range, figure, next_break });
             }
@@ -233,8 +272,8 @@ fn find_broken_subject(source: &str, offset: usize) -> Option<AnyId> {
     (!before.ends_with('\\')).then_some(cited.id)
 }
 
-/// Reads the source instead of the parser's events, which would lose the stars of `2*3*4`.
-fn read_caption(image: &str) -> Option<String> {
+/// What stands in the square brackets of an image, as it was typed.
+fn find_bracketed(image: &str) -> Option<&str> {
     let inner = image.strip_prefix("![")?;
     let starts_destination = |offset: &usize| {
         inner
@@ -244,13 +283,7 @@ fn read_caption(image: &str) -> Option<String> {
     };
     let ends = || inner.rmatch_indices("](").map(|(offset, _)| offset);
     let end = ends().find(starts_destination).or_else(|| ends().next())?;
-    let mut letters = inner.get(..end)?.chars().peekable();
-    let mut caption = String::new();
-    while let Some(letter) = letters.next() {
-        let escaped = letters.next_if(|next| letter == '\\' && next.is_ascii_punctuation());
-        caption.push(escaped.unwrap_or(letter));
-    }
-    Some(join_words(&caption))
+    inner.get(..end)
 }
 
 /// Puts `text` on one line, with a backslash before each of the `special` characters.
@@ -278,6 +311,7 @@ mod tests {
         let figure = Figure {
             evidence: Some(EvidenceId(7)),
             caption: text.to_owned(),
+            sentence: Some(text.to_owned()),
             about: text.to_owned(),
             from: Some(Micros(1_789_047_000_250_000)),
             hidden_series: vec![text.to_owned(), "web-1".to_owned()],
@@ -288,6 +322,14 @@ mod tests {
             ..Figure::new(FindingId(3).into())
         };
         assert_eq!(Figure::parse(&figure.to_markdown()), Some(figure));
+    }
+
+    #[test]
+    fn a_semicolon_starts_a_sentence_only_with_its_option() {
+        let read = |markdown| Figure::parse(markdown).map(|it| (it.caption, it.sentence));
+        assert_eq!(read("![a; b](E-1)"), Some(("a; b".to_owned(), None)));
+        let sentence = Some("b; c".to_owned());
+        assert_eq!(read("![a; b; c](E-1?sentence=own)"), Some(("a".to_owned(), sentence)));
     }
 
     #[test]

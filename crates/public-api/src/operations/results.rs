@@ -96,7 +96,7 @@ pub(super) struct Evidence {
     /// Replaces `request` in a result of explore_logs.
     title: Option<String>,
     outcome: Option<Outcome>,
-    /// For series: the largest change in the whole result. Contains label values from the source.
+    /// For series: values of the one that changed most. Contains label values from the source.
     headline: Option<String>,
     /// The query as it was sent, with absolute times. Only on the first page; long text is cut.
     request: Option<RepeatArguments>,

@@ -31,7 +31,7 @@ impl Report {
             }
             for proof in section.proofs() {
                 let ProofRequest::Figure(request) = &proof.request else { continue };
-                check(&request.figure.caption, "in a caption");
+                check(&request.figure.join_typed_texts(), "in a caption");
             }
             section.texts().for_each(|text| check(&text.0, &place));
         }

@@ -101,7 +101,7 @@ fn list_cited_by_authors(state: &State) -> Vec<AnyId> {
         cited.extend(list_linked_ids(text));
         for found in find_figures(text) {
             cited.push(found.figure.subject);
-            cited.extend(citations(&found.figure.caption).into_iter().map(|(id, _)| id));
+            cited.extend(citations(&found.figure.join_typed_texts()).into_iter().map(|(id, _)| id));
         }
     }
     cited

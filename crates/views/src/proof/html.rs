@@ -115,9 +115,13 @@ impl Proof {
             }
             _ => Html::default(),
         };
+        let sentence = match self.sentence.as_str() {
+            "" => Html::default(),
+            sentence => format_html!("<p class=\"proof-note\">{sentence}</p>"),
+        };
         format_html!(
             "<figure class=\"{class}{}\"><figcaption><span>{tags}{}</span>{citation}</figcaption>\
-             {}{address}</figure>\n",
+             {sentence}{}{address}</figure>\n",
             if is_reported { " proof-reported" } else { "" },
             self.render_title(frame.detail),
             self.render_content(frame)

@@ -17,6 +17,15 @@ impl Proof {
 
     /// Empty if the caption says everything.
     pub fn render_markdown_content(&self) -> String {
+        let sentence = escape_markdown(&self.sentence);
+        match &self.content {
+            _ if sentence.is_empty() => self.render_generated_content(),
+            ProofContent::Chart(_) => sentence,
+            _ => format!("{sentence}\n\n{}", self.render_generated_content()).trim_end().to_owned(),
+        }
+    }
+
+    fn render_generated_content(&self) -> String {
         match &self.content {
             ProofContent::Chart(chart) => escape_markdown(&chart.description),
             ProofContent::Code(lines) => render_code(lines),

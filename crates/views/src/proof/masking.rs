@@ -10,6 +10,7 @@ impl Proof {
         self.further.iter_mut().for_each(Self::mask_secrets);
         mask_in_place(&mut self.title);
         mask_in_place(&mut self.detail);
+        mask_in_place(&mut self.sentence);
         mask_in_place(&mut self.origin);
         let mut masker = Masker::default();
         match &mut self.content {

@@ -40,6 +40,7 @@ impl Proof {
         let mut used = content.measure();
         fitted.shown.push(Self {
             origin: self.origin.clone(),
+            sentence: self.sentence.clone(),
             ..Self::new(self.evidence, self.title.clone(), self.detail.clone(), content)
         });
         for part in &self.further {

@@ -32,7 +32,7 @@ use core_services::renderer::{ChartRenderer, Size};
 use core_services::results::Results;
 use core_services::results::effects::series_namer;
 use evidence::query::{Query, promql};
-use evidence::reading::{Data, Reading, Series};
+use evidence::reading::{Data, Headline, Reading, Series};
 use evidence::responses::tool_reply::fit_query;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, AnyId, LedgerId};
@@ -183,9 +183,21 @@ fn read_for_chart<T>(
         unanswered: reading.unanswered,
         near: zoom,
         unit: unit.unwrap_or(&reading.headline.unit),
-        description: &reading.sentence(),
+        description: &describe_chart(&reading, query, unit),
     };
     draw(&reading.data, &context)
+}
+
+/// The text alternative of a chart: the extent of its data, and the values of its main series.
+fn describe_chart(reading: &Reading, query: &Query, unit: Option<&str>) -> String {
+    let Some(text) = reading.describe_course(Some(query.window), &[]) else {
+        return reading.sentence();
+    };
+    let mut headline = Headline { text, unit: reading.headline.unit.clone() };
+    if let Some(unit) = unit {
+        headline.set_chart_unit(unit);
+    }
+    format!("{} In it, {}.", reading.sentence(), headline.rounded().phrase())
 }
 
 /// Charts an action's metric before and after it. `series` selects one series by its name in the

@@ -48,7 +48,7 @@ pub(super) fn draw_bars(
     let bars = Bars { plot, rows: &rows, unit };
     let omitted = chart.omissions.rows + plot.rows.len() - rows.len();
     Some(Figure {
-        content: ProofContent::Chart(bars.draw().into_chart(bars.describe())),
+        content: ProofContent::Chart(bars.draw().into_chart(bars.describe(), options)),
         detail: Omitted { rows: omitted, ..Omitted::default() }.describe(),
         series: plot.rows.iter().map(|row| row.name.clone()).collect(),
     })

@@ -1,10 +1,10 @@
 //! Says in words what a figure shows. Every value is a sample within the figure's time.
 
-use super::selection::{Change, Extremes, ShownLine};
+use super::selection::{Extremes, ShownLine};
 use crate::inline::axis::TimeAxis;
-use crate::model::Sample;
 use evidence::display::{format_count, format_tick, format_value};
-use evidence::reading::ShiftKind;
+use evidence::reading::Course;
+use evidence::reading::onset::Sample;
 use evidence::time::Micros;
 
 /// Further gaps are only counted.
@@ -49,54 +49,31 @@ pub(super) fn describe_line(
 ) -> Option<String> {
     let name = if shown.line.name.is_empty() { "The value" } else { shown.line.label() };
     let extremes = Extremes::of(&shown.line)?;
-    let first = shown.line.samples().next()?;
-    let last = shown.line.samples().next_back()?;
+    let to_sample =
+        |(at, value): (i64, f64)| Sample { at: Micros(at.saturating_mul(1_000)), value };
+    let step = shown.change.and_then(|change| change.step);
+    let course = Course::new(shown.line.samples().map(to_sample), step)?;
+    let format_sample = |sample: Sample| format_on_axis(sample.value, unit);
+    let format_time = |at: Micros| times.format(at.millis());
     let [low, high] =
         [extremes.lowest, extremes.highest].map(|(_, value)| format_on_axis(value, unit));
-    let format_sample =
-        |(at, value): Sample| format!("{} at {}", format_on_axis(value, unit), times.format(at));
-    if first.0 == last.0 {
-        return Some(format!("{name} was {}.", format_sample(first)));
-    }
-    let span = times.format_span(TimeAxis { start: first.0, end: last.0 });
-    let mut text = if low == high {
-        let nearness = if extremes.spread() == 0.0 { "at" } else { "near" };
-        format!("{name} stayed {nearness} {low} {span}.")
-    } else if shown.is_subject {
-        let change = shown.change.map(|change| describe_change(change, times)).unwrap_or_default();
-        // The first and the last value are given anyway.
-        let mut given = vec![format_on_axis(first.1, unit), format_on_axis(last.1, unit)];
-        let mut parts = Vec::new();
-        let named = [("had a high of", extremes.highest), ("had a low of", extremes.lowest)];
-        for (verb, sample) in named.into_iter().chain(shown.dots.iter().map(|dot| ("was", *dot))) {
-            let value = format_on_axis(sample.1, unit);
-            if !given.contains(&value) {
-                given.push(value);
-                parts.push(format!("{verb} {}, ", format_sample(sample)));
-            }
-        }
-        format!(
-            "{name} was {}{change}. It {}{}was {}.",
-            format_sample(first),
-            parts.concat(),
-            if parts.is_empty() { "" } else { "and " },
-            format_sample(last)
-        )
-    } else {
+    let mut text = if extremes.spread() > 0.0 && low == high {
+        let (start, end) = (shown.line.samples().next()?.0, shown.line.samples().next_back()?.0);
+        format!("{name} stayed near {low} {}.", times.format_span(TimeAxis { start, end }))
+    } else if extremes.spread() > 0.0 && !shown.is_subject {
         format!("{name} ranged from {low} to {high}.")
+    } else {
+        format!("{name} {}.", course.describe(format_sample, format_time))
     };
+    let stated: Vec<String> = course.list_samples().map(format_sample).collect();
+    for dot in shown.dots.iter().copied().map(to_sample) {
+        let value = format_sample(dot);
+        if !stated.contains(&value) {
+            text.push_str(&format!(" It was {value} at {}.", format_time(dot.at)));
+        }
+    }
     text.push_str(&describe_gaps(gaps, times));
     Some(text)
-}
-
-fn describe_change(change: Change, times: TimeFormat) -> String {
-    let began = times.format(change.began);
-    let when = match change.kind {
-        ShiftKind::Trend => String::new(),
-        ShiftKind::Ramp | ShiftKind::Uneven => format!(" starting at {began}"),
-        _ => format!(" at {began}"),
-    };
-    format!(" and {}{when}", change.verb)
 }
 
 /// Empty, or a sentence with a space before it.

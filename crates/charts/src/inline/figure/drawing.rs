@@ -69,8 +69,8 @@ impl Drawing {
         self.margin = self.margin.max(other.margin);
     }
 
-    pub(crate) fn into_chart(self, description: String) -> ChartProof {
-        let (html, file) = (self.to_html(&description), self.to_file());
+    pub(crate) fn into_chart(self, description: String, options: &FigureOptions) -> ChartProof {
+        let (html, file) = (self.to_html(options.label_drawing(&description)), self.to_file());
         ChartProof::new(html.into_string(), file.into_string(), description)
     }
 

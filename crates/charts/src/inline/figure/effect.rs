@@ -106,7 +106,7 @@ impl<'a> EffectFigure<'a> {
                 "<div class=\"{class}\"><p>{}{}</p>{}</div>",
                 if position == 0 { self.write_verdict() } else { Html::default() },
                 self.write_medians(row),
-                drawing.to_html(&sentence)
+                drawing.to_html(options.label_drawing(&sentence))
             );
             if !row.name.is_empty() {
                 file.append(&Drawing::of_heading(&row.name));

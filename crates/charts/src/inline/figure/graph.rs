@@ -84,7 +84,8 @@ pub(super) fn draw_graphs(
     drawing.append(&marks.draw_key());
     drawing.line_up(options);
     sentences.extend(marks.describe());
-    let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")).with_time_axis());
+    let chart = drawing.into_chart(sentences.join(" "), options);
+    let content = ProofContent::Chart(chart.with_time_axis());
     let day = if options.is_dated { String::new() } else { options.name_other_day(axis) };
     let mut figure = Figure::new(content, [day, omitted.describe()]);
     if rows.has_lanes {

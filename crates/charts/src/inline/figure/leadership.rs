@@ -47,6 +47,7 @@ impl LeadershipFigure {
         if let Some(window) = chart.window {
             crop(&mut chart, options.crop_window(window)?);
         }
+        chart.omits_headline = options.has_own_sentence();
         let headline = chart.find_shown_headline().or_else(|| name_population(&chart));
         let mut figure = Self {
             chart,
@@ -139,12 +140,13 @@ impl LeadershipFigure {
 }
 
 impl LeadershipChart {
-    /// `None` if the headline would name a broker that is left out.
+    /// `None` if an author replaced the headline, or if it would name a broker that is left out.
     pub(crate) fn find_shown_headline(&self) -> Option<LeadershipHeadline> {
         let headline = self.headline();
         let text = format!("{} {}", headline.lead, headline.rest);
         let mut hidden = self.brokers.iter().filter(|broker| broker.is_hidden);
-        hidden.all(|broker| !has_name(&text, &broker.name)).then_some(headline)
+        let names_hidden = hidden.any(|broker| has_name(&text, &broker.name));
+        (!self.omits_headline && !names_hidden).then_some(headline)
     }
 }
 

@@ -10,7 +10,7 @@ use super::claim::{Cited, ClaimText};
 use super::metrics::MetricLines;
 use crate::model::{Line, LineKind, Sample};
 use crate::{COLOURS, colour};
-use evidence::reading::{Point, Series, ShiftKind, rank_changes};
+use evidence::reading::{Point, Series, ShiftKind, Step, rank_changes};
 use evidence::time::{Micros, Window};
 use evidence::values::number::Number;
 use std::collections::BTreeMap;
@@ -48,7 +48,7 @@ pub(super) struct ShownLine {
 #[derive(Clone, Copy)]
 pub(super) struct Change {
     pub kind: ShiftKind,
-    pub verb: &'static str,
+    pub step: Option<Step>,
     pub is_fall: bool,
     pub began: i64,
     pub until: Option<i64>,
@@ -299,7 +299,7 @@ fn find_change(line: &Line, all: &[Line]) -> Option<Change> {
     let (_, shift) = rank_changes(&series).into_iter().find(|(position, _)| *position == 0)?;
     Some(Change {
         kind: shift.kind,
-        verb: shift.verb(),
+        step: shift.to_step(),
         is_fall: shift.after?.value.value() < shift.before?.value.value(),
         began: shift.began.millis(),
         until: shift.until.map(Micros::millis),

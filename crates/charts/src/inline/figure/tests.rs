@@ -92,10 +92,10 @@ fn a_claim_chooses_its_lines_its_value_and_its_unit() {
     assert!(!texts.contains(&"Alert") && !svg.contains("prod.example"), "{texts:?}");
     // The 530 s from the trigger on get a lead of 106 s, so the first sample is that of 03:58:10.
     assert!(
-        description.starts_with("rating-02 was 25 MiB at 03:58:10 and rose steadily"),
+        description
+            .starts_with("rating-02 was 25 MiB at 03:58:10, had a high of 85 MiB at 04:03:50"),
         "{description}"
     );
-    assert!(description.contains("a high of 85 MiB at 04:03:50"), "{description}");
     assert!(description.contains("no data from 04:05:50 to 04:07:50"), "{description}");
     assert!(description.contains("rating-01 stayed at 27 MiB"), "{description}");
 }
@@ -244,7 +244,7 @@ fn errors_that_come_and_go_are_marked_at_their_peak() {
     let figure = draw("requests", "", &all, &claim("Some had the status 500."));
     let ChartProof { description, .. } = chart(&figure);
     assert!(
-        description.starts_with("status 500 was 2 at 03:05:00. It was 0 at 03:09:50."),
+        description.starts_with("status 500 was 2 at 03:05:00 and 0 at 03:09:50."),
         "{description}"
     );
 }
@@ -258,7 +258,7 @@ fn a_share_reads_as_in_its_claim_and_an_early_normal_value_does_not_widen_the_ch
     // The 300 s from the trigger on get a lead of 60 s.
     assert_eq!(
         chart(&figure).description,
-        "The value was 25% at 03:58:50 and rose at 04:00:00. It was 90% at 04:04:50."
+        "The value was 25% at 03:58:50 and 90% at 04:04:50, with a step up at 04:00:00."
     );
 }
 

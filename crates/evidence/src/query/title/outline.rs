@@ -3,7 +3,7 @@
 //! The browser needs titles too, so this scans the text instead of parsing it. Every operator and
 //! function that is not listed here makes the result a calculation.
 
-use crate::query::scanner::{self, TokenKind};
+use super::calls::list_code;
 use crate::query::zero_fill::strip_zero_fill;
 use crate::telemetry::POD_SUFFIX;
 
@@ -110,10 +110,7 @@ pub(super) struct Outline<'a> {
 impl<'a> Outline<'a> {
     /// Returns `None` if the query names no metric, or its parentheses do not match.
     pub fn read(query: &'a str) -> Option<Self> {
-        let tokens = scanner::promql(strip_zero_fill(query));
-        let code =
-            tokens.filter(|token| !matches!(token.kind, TokenKind::Space | TokenKind::Comment));
-        let tokens: Vec<_> = code.map(|token| token.text).collect();
+        let tokens = list_code(strip_zero_fill(query));
         let count = |symbol: &str| tokens.iter().filter(|token| **token == symbol).count();
         let measurement = strip_default(&tokens);
         let outline = Self { is_mean: is_mean(measurement), ..Self::read_tokens(measurement) };

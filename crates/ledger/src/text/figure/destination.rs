@@ -47,10 +47,12 @@ impl Figure {
                 let (at, label) = value.split_once(',').unwrap_or((&value, ""));
                 self.added_marks.push(LabelledTime::new(parse_time(at)?, label.trim().to_owned()));
             }
+            // The sentence itself stands with the caption, and is read later.
+            "sentence" if value == "own" => self.sentence = Some(String::new()),
             "style" if value == "key" => self.is_key_chart = true,
             _ => {
                 return Err(format!(
-                    "\"{option}\" is not an option; use from, to, hide, marks, mark, of or style=key"
+                    "\"{option}\" is not an option; use from, to, hide, marks, mark, of, sentence=own or style=key"
                 ));
             }
         }
@@ -71,6 +73,7 @@ impl Figure {
             |mark: &LabelledTime| format!("mark={},{}", mark.at.rfc3339(), encode(&mark.label));
         let mut options: Vec<_> = self.evidence.map(|id| format!("of={id}")).into_iter().collect();
         options.extend(self.is_key_chart.then(|| "style=key".to_owned()));
+        options.extend(self.sentence.as_ref().map(|_| "sentence=own".to_owned()));
         options.extend(self.from.map(|at| format!("from={}", at.rfc3339())));
         options.extend(self.to.map(|at| format!("to={}", at.rfc3339())));
         options.extend(self.hidden_series.iter().map(|name| format!("hide={}", encode(name))));

@@ -32,6 +32,7 @@ pub(super) async fn prove_figure(context: ProofContext<'_>, request: &FigureRequ
     if !figure.caption.is_empty() {
         proof.title.clone_from(&figure.caption);
     }
+    proof.sentence = figure.sentence.clone().unwrap_or_default();
     // Stressing every line would stress none.
     if let ProofContent::Code(lines) = &mut proof.content
         && !figure.lines.is_empty()
