@@ -31,6 +31,8 @@ const TRACE_MICROS: i64 = 50_000;
 pub struct Members {
     /// The hosts or pods that logged them, the most frequent first.
     pub hosts: Vec<String>,
+    /// By host, the fields of one of its lines.
+    pub fields: BTreeMap<String, Vec<(String, String)>>,
     pub cause: Option<Cause>,
     occurrences: Occurrences,
 }
@@ -147,7 +149,13 @@ fn describe_each(
             occurrences.current = kept.iter().filter_map(to_occurrence).collect();
         }
         let hosts = list_hosts(&members, roles);
-        described.insert(*position, Members { hosts, cause, occurrences });
+        let mut fields = BTreeMap::new();
+        for line in &members {
+            if let Some((_, host)) = record::find(line, roles, FieldRole::Origin) {
+                fields.entry(host.to_owned()).or_insert_with(|| line.fields.clone());
+            }
+        }
+        described.insert(*position, Members { hosts, fields, cause, occurrences });
     }
     described
 }

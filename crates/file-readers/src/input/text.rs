@@ -30,7 +30,8 @@ pub fn truncate(text: &str, max_bytes: usize) -> &str {
     text.get(..text.floor_char_boundary(max_bytes)).unwrap_or(text)
 }
 
-/// Leaves out the middle of a long message. The brackets tell the gap from a pattern's wildcard.
+/// Leaves out the middle of a long message. If it does not end in words, as a JSON object does not,
+/// only its start is kept. The brackets tell the gap from the message's own dots.
 pub fn shorten_quotation(text: &str) -> String {
     if text.chars().count() <= MAX_WHOLE_QUOTATION_CHARS {
         return text.to_owned();
@@ -41,7 +42,9 @@ pub fn shorten_quotation(text: &str) -> String {
     // The end reads best from the start of a clause, unless that leaves less than half of it.
     let mut ends = [": ", " ", "/"].into_iter().filter_map(|boundary| after(end, boundary));
     let long_end = ends.find(|rest| rest.len() >= QUOTED_END_BYTES / 2);
-    let end = long_end.or_else(|| after(end, " ")).unwrap_or(end);
+    let Some(end) = long_end.or_else(|| after(end, " ")) else {
+        return format!("{} […]", truncate(text, QUOTED_START_BYTES + QUOTED_END_BYTES));
+    };
     format!("{} […] {}", start.trim_end_matches([' ', '…']), end.trim_start_matches([' ', '…']))
 }
 

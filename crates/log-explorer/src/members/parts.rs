@@ -225,7 +225,13 @@ fn add_error(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
         let lines: Vec<&str> = own.iter().map(|line| line.first_line.as_str()).collect();
         part.template = restore_addresses(&part.template, &lines);
     }
-    let Some(error) = &example.error else { return };
+    let Some(error) = &example.error else {
+        // The pattern's own example may be a line of another service.
+        if part.services.len() > 1 {
+            part.example.clone_from(&example.first_line);
+        }
+        return;
+    };
     if error.is_exception {
         let is_one_record = own.iter().all(|line| line.record == example.record);
         let mut lines = vec![example.first_line.clone()];
@@ -235,7 +241,7 @@ fn add_error(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
         lines.push(format!("{}: {}", part.exception, error.text));
         part.example = lines.join("\n");
     } else if part.exception.is_empty() {
-        part.example = format!("{}\n{}", example.first_line, error.text);
+        part.example = format!("{}: {}", example.first_line, error.text);
         let texts = own.iter().filter_map(|line| Some(line.error.as_ref()?.text.as_str()));
         let text = generalize(&error.text, &texts.collect::<Vec<_>>());
         part.template = format!("{}: {text}", part.template);

@@ -11,7 +11,7 @@ use super::key::to_key;
 use super::settings;
 use super::trend::clear_cut_trend;
 use crate::changes::interpret::clusters::find_logging_member;
-use crate::changes::interpret::directory::address::find_instance;
+use crate::changes::interpret::directory::address::find_author;
 use analysis::framework::registry::Context;
 use evidence::display::format_grouped;
 use evidence::query::Query;
@@ -299,9 +299,10 @@ async fn to_leads(
     let mut leads = Vec::new();
     for (mut pattern, members) in rows.into_iter().zip(members) {
         if pattern.services.is_empty() {
-            for host in members.hosts.iter().filter_map(|host| find_instance(host, instances)) {
-                if !pattern.services.contains(&host.service) {
-                    pattern.services.push(host.service.clone());
+            let identify = |host: &String| find_author(host, members.fields.get(host)?, instances);
+            for author in members.hosts.iter().filter_map(identify) {
+                if !pattern.services.contains(&author.service) {
+                    pattern.services.push(author.service.clone());
                 }
             }
         }

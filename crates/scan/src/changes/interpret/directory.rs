@@ -55,6 +55,8 @@ struct Target<'a> {
     /// In lowercase, and with their ports.
     addresses: BTreeSet<String>,
     databases: BTreeSet<String>,
+    /// Empty unless it is a pod.
+    nodes: BTreeSet<String>,
     run: Run,
 }
 
@@ -181,6 +183,7 @@ impl Directory {
                 service: place.service,
                 name: short_name,
                 addresses: hosts.into_iter().filter(|host| !is_loopback(host)).collect(),
+                nodes: target.nodes.into_iter().collect(),
                 ..Instance::default()
             };
             self.instances
@@ -386,6 +389,9 @@ fn list_targets<'a>(members: &'a [&mut Member<'_>]) -> BTreeMap<&'a str, Target<
         target.run.is_observer |= entry.cluster_wide && !entry.caller.is_empty();
         target.run.is_pod |=
             identity.is_from_pod || LabelRole::Pod.includes(identity.instance.name);
+        if target.run.is_pod {
+            target.nodes.extend(labels.get("node").cloned());
+        }
         target.addresses.insert(identity.instance.value.to_lowercase());
         // If the entry names the service, the address can be that of an exporter elsewhere.
         if identity.is_from_pod && entry.service.is_empty() {

@@ -2,12 +2,14 @@
 //!
 //! An error is named by its root exception, since the message around it is often a framework's:
 //! `New error SocketTimeoutException: Read timed out, in Prices.load`. Only the message is ever cut.
-//! A message without an exception is quoted, so that it does not read as part of the sentence.
+//! Without an exception, one of the pattern's lines is quoted. Its secrets are already masked.
 
 use crate::changes::find::trend::has_ended_early;
 use evidence::logs::stack_trace::describe_briefly;
 use evidence::time::Window;
 use file_readers::input::text::shorten_quotation;
+use file_readers::logs::header::Header;
+use file_readers::logs::patterns::strip_code;
 use log_explorer::RECORD_MARK;
 use service_types::changes::{PatternLead, Sentence};
 use service_types::explore::{Change, PatternRow, Severity};
@@ -65,21 +67,34 @@ pub fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     sentence
 }
 
-/// The root exception with its own message, or else with the pattern's.
-fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) -> String {
-    let template = template.lines().next().unwrap_or_default().replace("<*>", "…");
+/// The root exception with its own message, or else with the line's.
+pub(in crate::changes) fn name_pattern(
+    PatternRow { exception, example, template, .. }: &PatternRow,
+) -> String {
     if exception.is_empty() {
-        return format!("“{}”", shorten_message(template.trim()));
+        // The code that sets the pattern apart may be in a field of the line.
+        let code = template.strip_prefix(strip_code(template)).unwrap_or_default();
+        return format!("“{}”{code}", shorten_message(&strip_header(example, template)));
     }
     let title = format!("{exception}: ");
-    let own = example.lines().rev().find_map(|line| line.rsplit_once(&title));
-    let message = own.map_or(template.as_str(), |(_, message)| message);
+    let message = match example.lines().rev().find_map(|line| line.rsplit_once(&title)) {
+        Some((_, own)) => own.to_owned(),
+        None => strip_header(example.lines().next().unwrap_or_default(), template),
+    };
     let message = shorten_quotation(message.trim().trim_end_matches('.'));
     // JavaScript's plain class would only repeat the word before it.
     if exception == "Error" {
         return format!("“{message}”");
     }
     format!("{}: {message}", describe_briefly(exception, ""))
+}
+
+/// The message on one line, without the time and level before it. A line that begins as its template
+/// does has no header, even if it holds a time, as a statement may.
+fn strip_header(line: &str, template: &str) -> String {
+    let has_header = line.split_whitespace().next() != template.split_whitespace().next();
+    let start = if has_header { Header::parse(line).length } else { 0 };
+    line.get(start..).unwrap_or(line).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// A long message first loses a prefix such as `[Producer clientId=mail]`, which says the least.
@@ -151,6 +166,7 @@ mod tests {
         let ended = |baseline| {
             lead(PatternRow {
                 template: "Sent <*> for <*>".to_owned(),
+                example: "2026-09-10 13:10:00,120 INFO Sent 4 for db-2".to_owned(),
                 baseline,
                 current: tally(4, 600, 603),
                 trend: vec![4, 0, 0, 0],
@@ -160,7 +176,7 @@ mod tests {
         };
         let steady = ended(tally(400, 1, 299));
         assert!(has_stopped(&steady, windows));
-        assert_eq!(describe(&steady).text, "No longer logs “Sent … for …”");
+        assert_eq!(describe(&steady).text, "No longer logs “Sent 4 for db-2”");
         assert_eq!(describe(&steady).detail, "last at 00:10:03");
         assert!(!has_stopped(&ended(tally(400, 10, 30)), windows));
     }
@@ -169,7 +185,7 @@ mod tests {
     fn a_line_that_ends_with_all_others_has_not_stopped() {
         let describe_with_end = |data_end_secs| {
             let mut pattern = PatternRow {
-                template: "Sent".to_owned(),
+                example: "Sent".to_owned(),
                 baseline: tally(400, 1, 299),
                 current: tally(30, 600, 700),
                 trend: vec![20, 10, 0, 0],
@@ -187,7 +203,7 @@ mod tests {
     #[test]
     fn a_plain_message_is_quoted_with_its_start_and_its_end() {
         let sentence = describe(&lead(PatternRow {
-            template: format!("Call failed: {} pool is empty", "é".repeat(199)),
+            example: format!("Call failed: {} pool is empty", "é".repeat(199)),
             severity: Severity::Warn,
             baseline: tally(2, 0, 9),
             change: Some(Change::Grown),
@@ -198,13 +214,15 @@ mod tests {
 
     #[test]
     fn a_message_is_cut_only_if_it_is_long_and_resumes_at_a_clause() {
-        let quote = |template: &str| {
-            name_pattern(&PatternRow { template: template.to_owned(), ..PatternRow::default() })
+        let quote = |example: &str| {
+            name_pattern(&PatternRow { example: example.to_owned(), ..PatternRow::default() })
         };
         let reason = "the certificate of the peer has expired";
         let short = format!("Upload failed: {} in 3): {reason}", "x".repeat(60));
         assert_eq!(quote(&short), format!("“{short}”"));
         let long = format!("Upload failed: {} in 3): {reason}", "x".repeat(160));
         assert_eq!(quote(&long), format!("“Upload failed: […] {reason}”"));
+        let dense = format!("Completed request:{}", "x".repeat(200));
+        assert_eq!(quote(&dense), format!("“Completed request:{} […]”", "x".repeat(82)));
     }
 }

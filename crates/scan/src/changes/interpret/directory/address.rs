@@ -64,6 +64,26 @@ pub(in crate::changes) fn find_instance<'a>(
     candidates.iter().all(|other| other.service == first.service).then_some(first)
 }
 
+/// The instance that logged a line with these `fields` on `host`. A node runs many pods beside its own
+/// agents, so a line from there has an author only if its fields name the pods of one service.
+pub(in crate::changes) fn find_author<'a>(
+    host: &str,
+    fields: &[(String, String)],
+    instances: &'a [Instance],
+) -> Option<&'a Instance> {
+    let address = Address::parse(host);
+    let runs_there =
+        |pod: &&Instance| pod.nodes.iter().any(|node| Address::parse(node).fits(address));
+    let pods: Vec<&Instance> = instances.iter().filter(runs_there).collect();
+    if pods.is_empty() {
+        return find_instance(host, instances);
+    }
+    let is_named = |pod: &&Instance| fields.iter().any(|(_, value)| *value == pod.name);
+    let mut named = pods.into_iter().filter(is_named);
+    let first = named.next()?;
+    named.all(|other| other.service == first.service).then_some(first)
+}
+
 /// The name of the one instance at this address. If several could be meant, it stays as written.
 pub(in crate::changes) fn name_instance(host: &str, instances: &[Instance]) -> String {
     let address = Address::parse(host);
@@ -83,6 +103,30 @@ pub(in crate::changes) fn name_instance(host: &str, instances: &[Instance]) -> S
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_line_from_a_node_is_not_credited_to_the_agent_that_is_scraped_there() {
+        let instance = |service: &str, name: &str, nodes: &[&str]| Instance {
+            service: service.to_owned(),
+            name: name.to_owned(),
+            nodes: nodes.iter().map(|node| (*node).to_owned()).collect(),
+            ..Instance::default()
+        };
+        let instances = [
+            instance("kubelet", "node-1", &[]),
+            instance("mail", "mail-0", &["node-1"]),
+            instance("web", "web-0", &["node-2"]),
+            instance("db", "db-1", &[]),
+        ];
+        let name = |host: &str, values: &[&str]| {
+            let fields: Vec<_> =
+                values.iter().map(|value| (String::new(), (*value).to_owned())).collect();
+            find_author(host, &fields, &instances).map(|author| author.service.as_str())
+        };
+        assert_eq!(name("node-1", &["node-1", "web-0", "mail-0"]), Some("mail"));
+        assert_eq!(name("node-1", &["node-1"]), None);
+        assert_eq!(name("db-1", &["mail-0"]), Some("db"));
+    }
 
     #[test]
     fn an_instance_is_told_from_its_peers_by_port_and_domain() {
