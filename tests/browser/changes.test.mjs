@@ -55,68 +55,35 @@ before(async () => {
   server = await startRoom(describeMetrics(prometheus), METRICS);
   // With a known onset, the page compares by itself.
   ({ page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`));
-  await findRow("web").getByRole("link", { name: "Record finding", includeHidden: true }).waitFor({ state: "attached", timeout: 120_000 });
+  await findRows().first().getByRole("link", { name: "Record finding", includeHidden: true }).waitFor({ state: "attached", timeout: 120_000 });
 });
 after(() => Promise.all([browser?.close(), server?.stop(), prometheus?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
-const findMap = (scope = page) => scope.getByRole("figure", { name: "Services involved" });
-const findRow = (name, scope = page) => scope.locator(`#service-${name}`);
-const findToggle = (name, scope = page) => findRow(name, scope).getByRole("heading").getByRole("link", { name, exact: true });
-const findFirstRow = () => page.getByRole("list", { name: "Services", exact: true }).locator("> li").first();
+const findTable = (scope = page) => scope.getByRole("table", { name: "Compared with the baseline" });
+const findRows = (scope = page) => findTable(scope).getByRole("row").filter({ has: scope.locator("a.fact") });
+const findFailing = (name) => findRows().filter({ hasText: name }).filter({ hasText: "50%" }).first();
 
-/** Runs in the page. Lists the texts of the map that are cut off, outside it, or on top of another. */
-function listClipped(map) {
-  const frame = map.getBoundingClientRect();
-  const boxes = [...map.querySelectorAll(".map-node, .map-edge > span, li:not(.rest)")].filter((element) => element.checkVisibility());
-  const overlap = (one, other) => one.left < other.right - 1 && other.left < one.right - 1 && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-  const isClipped = (element) => {
-    const box = element.getBoundingClientRect();
-    const isOutside = box.left < frame.left || box.right > Math.min(frame.right, innerWidth) + 1;
-    return isOutside || element.scrollWidth > element.clientWidth + 1 || boxes.some((other) => other !== element && overlap(box, other.getBoundingClientRect()));
-  };
-  return boxes.filter(isClipped).map((element) => element.textContent);
-}
-
-step("the map stacks the leads in call order, and says each call in words", async () => {
+step("the table starts with what failed, and no service is singled out", async () => {
   assert.equal(SERVED.length, 40);
-  const stacked = await findMap().locator(".map-node > b").allInnerTexts();
-  assert.deepEqual(stacked.toSorted(), ["cart", LONG_NAME, "search", "web"]);
-  for (const [caller, callee] of CALLS.filter(([caller, , share]) => share > 0 && caller !== "edge")) {
-    assert.ok(stacked.indexOf(caller) < stacked.indexOf(callee), `${caller} is not above ${callee}`);
-    await findMap().locator(".map-edge", { hasText: `${caller} calls ${callee}.` }).getByRole("img", { name: "Stands out" }).waitFor();
-  }
-  assert.match(await findMap().getByRole("list", { name: `Neighbours of ${LONG_NAME}` }).textContent(), /^Calls cart$/);
+  const rows = await findRows().allInnerTexts();
+  assert.equal(rows.length, 10);
+  assert.deepEqual(rows.slice(0, 5).filter((text) => !text.includes("50%")), []);
+  assert.doesNotMatch(await page.getByRole("main").innerText(), /stands out/);
 });
 
-step("a service shows two neighbours, and the rest unfold by keyboard", async () => {
-  const neighbours = findMap().getByRole("list", { name: "Neighbours of search" });
-  assert.equal(await neighbours.getByRole("link").count(), 2);
-  await neighbours.getByText("18 more").press("Enter");
-  assert.deepEqual((await neighbours.getByRole("link").allInnerTexts()).toSorted(), LEAVES.slice(0, 20));
-});
-
-step("nothing in the map is clipped, on a laptop or a phone", async () => {
-  await findMap().getByText("1 more lead").click();
+step("all rows unfold by keyboard, and fit a laptop and a phone", async () => {
+  await findTable().getByRole("link", { name: /^Show all \d+$/ }).press("Enter");
+  for (const [name] of SERVED.filter(([, share]) => share > 0)) await findFailing(name).waitFor();
   for (const width of [390, 1440]) {
     await page.setViewportSize({ width, height: 900 });
-    assert.deepEqual(await findMap().evaluate(listClipped), [], `${width} px`);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${width} px`);
     assert.deepEqual(await findBarriers(page), []);
   }
 });
 
-step("a node opens its row, also among the services with no clear change", async () => {
-  for (const name of ["cart", "leaf-25"]) {
-    await findMap().getByRole("link", { name: new RegExp(`^${name}`) }).first().press("Enter");
-    await findToggle(name).and(page.locator(":focus[aria-expanded=true]")).waitFor();
-    await findRow(name).getByText("_request_duration_seconds").first().waitFor();
-  }
-  assert.deepEqual(await findBarriers(page), []);
-});
-
 step("dragging on a small chart sets the baseline", async () => {
-  const chart = findFirstRow().getByRole("img").first();
+  const chart = page.getByRole("list", { name: "Metrics that moved" }).getByRole("img").first();
   await chart.scrollIntoViewIfNeeded();
   const { x, y, width } = await chart.boundingBox();
   const picker = page.locator(".baseline-picker > summary");
@@ -130,34 +97,36 @@ step("dragging on a small chart sets the baseline", async () => {
   assert.ok(start < from && from < to && to < end, `${from}–${to}`);
 });
 
-step("a finding is prefilled with the row's plain sentences", async () => {
-  await findRow("cart").getByRole("link", { name: "Record finding" }).click();
+step("a finding is prefilled with the row's plain sentence", async () => {
+  await findRows().first().locator("summary").click();
+  await findRows().first().getByRole("link", { name: "Record finding" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
   await page.getByText("F-1 saved").waitFor();
   const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
   assert.match(state.findings["F-1"].text, /^[^`]*50% [^`]* fail[^`]*\(E-\d+:\d+\)[^`]*$/);
 });
 
-step("a dismissed service leaves the map until that is undone", async () => {
-  const node = findMap().locator(".map-node > b", { hasText: "cart" });
-  await findRow("cart").getByRole("button", { name: "Dismiss for everyone" }).click();
-  await node.waitFor({ state: "detached" });
-  await findRow("cart").getByRole("button", { name: "Undo dismissal" }).click();
-  await node.waitFor();
+step("a dismissed row is struck out until that is undone", async () => {
+  const row = findRows().nth(1);
+  await row.locator("summary").click();
+  await row.getByRole("button", { name: "Dismiss for everyone" }).click();
+  await row.and(page.locator(".dismissed")).waitFor();
+  await row.getByRole("button", { name: "Undo dismissal" }).first().click();
+  await row.and(page.locator(":not(.dismissed)")).waitFor();
   assert.deepEqual(complaints, []);
 });
 
-step("without JavaScript, a node opens its row", async () => {
+step("without JavaScript, all rows unfold", async () => {
   const plain = await openPage(browser, { javaScriptEnabled: false });
   await server.enter(plain.context, server.ada);
   await plain.page.goto(`${server.address}/i/${server.slug}/changes`);
-  await findMap(plain.page).getByRole("link", { name: /^search/ }).click();
-  await findRow("search", plain.page).getByRole("button", { name: "Dismiss for everyone" }).waitFor();
+  await findTable(plain.page).getByRole("link", { name: /^Show all/ }).click();
+  await findRows(plain.page).nth(10).waitFor();
   await plain.context.close();
 });
 
-step("the text of a lead opens its query", async () => {
-  await findRow("web").getByRole("link", { name: /50%.* fail/ }).first().click();
+step("the name of a metric opens its query", async () => {
+  await findFailing("web").getByRole("link").first().click();
   await page.getByRole("article").getByText("_request_duration_seconds_count").first().waitFor({ state: "attached" });
 });
 
@@ -167,7 +136,8 @@ step("before the fault nothing stands out, and no service is a lead", async () =
   await page.goto(`${server.address}/i/${server.slug}/changes`);
   await hydrated(page);
   await page.getByRole("heading", { name: /^Nothing stands out/ }).waitFor({ timeout: 120_000 });
-  assert.deepEqual(await page.getByRole("list", { name: "Within noise" }).locator("h3 > a").allInnerTexts(), SLOWER);
-  assert.equal(await page.getByText("Check in this order").or(findMap()).count(), 0);
+  const rows = await findRows().allInnerTexts();
+  assert.deepEqual(rows.filter((text) => !text.includes("within noise")), []);
+  assert.deepEqual([...new Set(rows.map((text) => text.match(/leaf-\d+/)[0]))].toSorted(), SLOWER);
   assert.deepEqual(await findBarriers(page), []);
 });

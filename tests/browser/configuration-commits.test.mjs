@@ -5,19 +5,25 @@ import { test } from "node:test";
 import { describeCode, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
-test("a service's row lists the commits to its files until the end of the scan", async (context) => {
+/** Opens the commits from the menu of the service's first metric, and returns the drawer. */
+async function showCommits(page, service) {
+  const row = page.getByRole("rowgroup", { name: "Metrics" }).getByRole("row").filter({ has: page.locator(`a[title="log -- *${service}*"]`) }).first();
+  await row.locator("summary").click();
+  await row.getByRole("link", { name: "Show commits" }).click();
+  return page.getByRole("dialog");
+}
+
+test("a service's metric lists the commits to its files until the end of the scan", async (context) => {
   const [metrics, browser] = await Promise.all([serveMetrics("rides"), launchBrowser()]);
   context.after(() => Promise.all([metrics.stop(), browser.close()]));
   const drain = (await listIncidents("rides")).at(-1);
   const server = await openFromAlert(drain, describeMetrics(metrics) + describeCode("rides"));
   context.after(() => server.stop());
-  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes?all_metrics=true`);
 
-  const row = page.locator("#service-dispatch");
-  await row.getByRole("heading").getByRole("link", { name: "dispatch" }).click();
-  await row.getByRole("link", { name: "Show commits" }).click();
-  await row.locator(".commit-list").getByText(drain.culprit_commit.slice(0, 12)).waitFor();
-  assert.doesNotMatch(await row.locator(".commit-list").innerText(), /Revert|payments/);
+  const drawer = await showCommits(page, "dispatch");
+  await drawer.getByText(drain.culprit_commit.slice(0, 7)).first().waitFor();
+  assert.doesNotMatch(await drawer.innerText(), /Revert|payments/);
   assert.deepEqual([await findBarriers(page), complaints], [[], []]);
 });
 
@@ -27,11 +33,9 @@ test("a service that no file is named after lists all recent commits", async (co
   const [fullDisk] = await listIncidents("kafka-strimzi");
   const server = await openFromAlert(fullDisk, describeMetrics(metrics) + describeCode("kafka-strimzi"));
   context.after(() => server.stop());
-  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes?all_metrics=true`);
 
-  const row = page.locator("#service-events-broker");
-  await row.getByRole("heading").getByRole("link", { name: "events-broker" }).click();
-  await row.getByRole("link", { name: "Show commits" }).click();
-  await row.locator(".commit-list").getByText(fullDisk.culprit_commit.slice(0, 12)).waitFor();
+  const drawer = await showCommits(page, "events-broker");
+  await drawer.getByText(fullDisk.culprit_commit.slice(0, 7)).first().waitFor();
   assert.deepEqual(complaints, []);
 });

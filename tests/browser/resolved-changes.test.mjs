@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../support/agents.mjs";
-import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
 import { describeMetrics, freezeClock, listIncidents, METRICS, serveMetrics } from "./recordings.mjs";
 import { startRoom } from "./stub.mjs";
@@ -65,13 +64,9 @@ test("REST lists those changes with their incident", async () => {
 });
 
 test("a deploy without a tag opens the commits around its time", async () => {
-  const { page, context } = await server.open(browser, server.ada, `/i/${later}`);
-  await page.getByRole("list", { name: "Latest changes" }).getByRole("link", { name: "route-optimizer 0.43.0" }).click();
-  await page.locator("#service-route-optimizer .commit-list").getByRole("link", { name: /0\.43\.0/ }).waitFor();
-  await page.goto(`${server.address}/i/${earlier}/changes`);
-  await hydrated(page);
-  await page.getByRole("list", { name: "Latest changes" }).getByRole("listitem").filter({ hasText: "1.19.1 deployed" }).locator("summary").click();
-  await page.getByRole("link", { name: "Show commits" }).first().click();
+  const { page, context } = await server.open(browser, server.ada, `/i/${earlier}/changes`);
+  const deploy = page.getByRole("list", { name: "Latest changes" }).getByRole("listitem").filter({ hasText: "1.19.1 deployed" });
+  await deploy.getByRole("link", { name: "Show commits" }).click();
   const drawer = page.getByRole("dialog");
   await drawer.getByText(/1\.19\.1/).first().waitFor();
   assert.doesNotMatch(await drawer.innerText(), /0\.43\.0|not found/);

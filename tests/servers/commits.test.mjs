@@ -1,4 +1,4 @@
-// Commits among the latest changes. The expected commits are those of tests/samples/homeserver/truth.json.
+// Commits among the latest changes. The expected commits are those in the truth.json of the recordings homeserver and kafka-placement.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -19,7 +19,7 @@ async function open(context, incident, code = describeCode("homeserver")) {
   return { server, commits: changed.filter(({ title }) => title.startsWith("Commit")) };
 }
 
-test("the last commit before the onset is a change", async (context) => {
+test("a commit before the onset is a change", async (context) => {
   const { server, commits } = await open(context, RATE_LIMIT);
 
   await context.test("it has its time, and cites its line", async () => {
@@ -37,7 +37,7 @@ test("the last commit before the onset is a change", async (context) => {
     assert.doesNotMatch(JSON.stringify(server.alert), /Commit to/);
   });
   await context.test("a service's commits include a file with any ending", async () => {
-    const page = await (await server.ada.get(`/i/${server.slug}/changes`)).text();
+    const page = await (await server.ada.get(`/i/${server.slug}/changes?all_metrics=true`)).text();
     assert.match(page, /log -- \*synapse\*"/);
   });
   await context.test("a second scan lists it once", async () => {
@@ -46,6 +46,27 @@ test("the last commit before the onset is a change", async (context) => {
     const { order } = await until("the scan", () => load().then((alert) => !alert.is_running && alert), 120_000);
     assert.equal(order.filter((line) => line.includes(HASH)).length, 1);
   });
+});
+
+test("a release shares its line with its commit, which leaves the culprit in sight", async (context) => {
+  const [placement] = await listIncidents("kafka-placement");
+  const kafka = await serveMetrics("kafka-placement");
+  context.after(() => kafka.stop());
+  const server = await openFromAlert(placement, describeMetrics(kafka) + describeCode("kafka-placement"));
+  context.after(() => server.stop());
+  const culprit = "Cut the cross-zone traffic bill for parcel-scans";
+
+  const { changed } = (await server.rest.call("/analyses/changes?max_bytes=100000")).order;
+  assert.deepEqual(changed.map(({ title }) => title).filter((title) => title.startsWith("Commit")), [`Commit to code: “${culprit}”`]);
+  const releases = changed.filter(({ title }) => title.includes("5.9.0"));
+  assert.deepEqual(releases.map(({ facts }) => facts[0].text), ["Commit “eta-calculator: release 5.9.0 (new traffic model for evening routes)”"]);
+  assert.doesNotMatch(JSON.stringify(server.alert), /traffic (model|bill)/, "the chat gets no subject of a commit");
+
+  const listTriggers = async () => (await server.ada.get(`/rpc/trigger-choices?slug=${server.slug}`)).json();
+  const [[key]] = (await listTriggers()).filter(([, label]) => label.includes(culprit));
+  await server.ada.send("record-change", { slug: server.slug, change: key });
+  const labels = (await listTriggers()).map(([, label]) => label);
+  for (const name of [culprit, "5.9.0"]) assert.equal(labels.filter((label) => label.includes(name)).length, 1, labels.join("\n"));
 });
 
 test("a commit that was reverted says so", async (context) => {

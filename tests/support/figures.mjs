@@ -113,11 +113,11 @@ function holdsFigures(text, shift) {
   return isNothing || / at \d\d:\d\d/.test(text) || hasFigure(text, shift.after_text);
 }
 
-/** The figures of the rows, with their charts and peers, and of the single series. Those of logs and traces have no query. */
+/** The figures of the rows, with their totals and peers, and of the single series. Those of logs and traces have no query. */
 function listFigures({ view, services }) {
   const figures = [];
   for (const service of services.services) {
-    const signals = [...service.signals, ...service.charts, ...service.overall.filter(Boolean)];
+    const signals = [...service.signals, ...service.overall.filter(Boolean)];
     for (const { shift, kind, text, peers } of signals) {
       figures.push({ shift, text, role: kind === "stopped" ? "stopped" : "signal" });
       if (peers) figures.push({ shift: peers, role: "peers" });

@@ -23,7 +23,7 @@ const STEPS = {
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
     await you.takePicture("leads", you.main, leads);
     await you.click("Open What changed");
-    await you.see("pricing", findServices(you));
+    await you.see("pricing", findRows(you, "Metrics"));
     await you.see("catalog 1.9.0 deployed");
   },
 
@@ -39,9 +39,7 @@ const STEPS = {
 
   async "Read the logs"(you) {
     await you.open("What changed");
-    await you.see("seating", findServices(you));
-    await you.see("The operation was aborted", findRow(you, "seating"));
-    await findRow(you, "seating").getByRole("link", { name: "The operation was aborted" }).click();
+    await you.click("The operation was aborted", findLead(you, "New in the logs", "seating"));
     await you.main.getByRole("button", { name: /^Details of E-\d+:1$/ }).click();
     await you.takePicture("logs", you.main, you.main.getByRole("article"));
     await you.main.getByRole("link", { name: /seating\/main\.js:17$/ }).click();
@@ -56,8 +54,8 @@ const STEPS = {
 
   async "Find the commit"(you) {
     await you.open("What changed");
-    await you.click("pricing", findRow(you, "pricing").getByRole("heading"));
-    await you.click("pricing: stop reading voucher codes in clear text");
+    await you.click("Show commits", findLead(you, "Latest changes", "pricing 3.5.0"));
+    await you.click("pricing: stop reading voucher codes in clear text", you.dialog);
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
     await you.type("Each voucher check hashes the code once per voucher, which blocks pricing.");
     await you.check("supports", you.dialog);
@@ -87,7 +85,8 @@ const STEPS = {
 
   async "Rule out the alternative"(you) {
     await you.open("What changed");
-    await you.click("Latency", findRow(you, "catalog"));
+    await you.click("Show all", findRows(you, "Metrics"));
+    await you.click("Latency", findRows(you, "Metrics").getByRole("row").filter({ hasText: /^Latency\s+catalog/ }));
     await you.main.getByRole("article").getByText('"catalog"').first().waitFor({ state: "attached" });
     await you.fill(FINDING, "Catalog answers as fast as before.");
     await you.check("rules out");
@@ -118,9 +117,8 @@ const STEPS = {
 
   async "Resolve the incident"(you) {
     await you.click("Resolve incident");
-    await you.see("What caused it?", you.dialog);
     const conclusion = "Pricing 3.5.0 hashes the code once per voucher, so each voucher check blocked pricing for seconds. Seat maps need prices, and timed out.";
-    await you.fill("How did it cause the impact?", conclusion, you.dialog);
+    await you.fill("What caused it?", conclusion, you.dialog);
     await you.choose("Trigger", "pricing 3.5.0", you.dialog);
     await you.see("What fixed it?", you.dialog);
     await you.see("What was the impact?", you.dialog);
@@ -158,18 +156,23 @@ export async function investigateTicketShop(you) {
   for (const step of Object.values(STEPS)) await step(you);
 }
 
-/** @param {Visitor} you */
-function findServices(you) {
-  return you.main.getByRole("list", { name: "Services", exact: true });
+/**
+ * A part of the table on What changed.
+ * @param {Visitor} you
+ * @param {string} name
+ */
+function findRows(you, name) {
+  return you.main.getByRole("rowgroup", { name, exact: true });
 }
 
 /**
- * The row of a service on What changed.
+ * A line in the list of leads.
  * @param {Visitor} you
- * @param {string} service
+ * @param {string} group
+ * @param {string} text
  */
-function findRow(you, service) {
-  return findServices(you).locator(`#service-${service}`);
+function findLead(you, group, text) {
+  return you.main.getByRole("list", { name: group }).getByRole("listitem").filter({ hasText: text });
 }
 
 /** @param {Visitor} you */

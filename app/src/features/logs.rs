@@ -25,6 +25,5 @@ mod view;
 pub(crate) use bar::SearchBar;
 pub(crate) use comparison::{is_comparison, render_comparison};
 pub(crate) use context::PreloadedLines;
-pub(crate) use patterns::row::render_change;
 pub(crate) use search::{Search, build_repeat, find_any_search, find_search};
 pub(crate) use view::{FileLines, SearchResult, lists_lines};

@@ -6,5 +6,4 @@ pub(crate) mod axis;
 pub(crate) mod change_lines;
 pub(crate) mod facts;
 pub(crate) mod lead_link;
-pub(crate) mod map;
 pub(crate) mod shapes;

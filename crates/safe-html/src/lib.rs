@@ -39,11 +39,6 @@ impl Html {
         Self(parts.join(separator.into().as_str()))
     }
 
-    /// A place at which a long word may wrap.
-    pub fn word_break() -> Self {
-        Self("<wbr>".to_owned())
-    }
-
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

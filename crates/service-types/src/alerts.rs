@@ -93,14 +93,9 @@ impl AlertChart {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct FirstLeads {
     pub headline: String,
-    /// The line beneath the headline; may be empty.
-    pub second_line: String,
     /// `None` if the leads are outdated, or were recorded without their windows.
     pub windows: Option<Windows>,
-    /// The list of leads, and the rows that are listed. A row has the sentences that the overview
-    /// shows, and one chart unless the list of leads replaces the rows there. The view's events are
-    /// those of all services. It is empty if the leads are outdated.
+    /// The list of leads, and the rows that are listed. The view's events are those of all services.
+    /// It is empty if the leads are outdated.
     pub view: ServicesView,
-    /// How many other services show no clear change.
-    pub unchanged: usize,
 }

@@ -14,16 +14,14 @@ mod target;
 
 pub use commits::{keep_own_commits, write_configuration_query};
 pub use drafts::{quote_name, quote_text};
-pub use event::{Event, EventKind};
+pub use event::{CLOCK_SECS, Event, EventKind};
 pub use first_screen::FIRST_ROWS;
 pub use groups::Group;
 pub use interpretation::{
     CustomEntry, GuessedMetric, Interpretation, InterpretationSummary, NamedService,
 };
 pub use order::{Answer, ChangedSetting, OrderOfEvents, ResolvedIncident};
-pub use services::{
-    Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
-};
+pub use services::{Call, Comparison, Instance, Sentence, Service, ServiceState, ServicesView};
 pub use signal::{Messages, STANDS_OUT, Signal, SignalKind};
 pub use start::{Start, StartKind};
 pub use target::{MAX_LEAD_IN_SECS, Target};
@@ -32,6 +30,7 @@ use crate::explore::{FieldDifference, PatternRow};
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey, TimelineEntryId};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The name of the analysis.
 pub const NAME: &str = "changes";
@@ -54,6 +53,9 @@ pub struct ChangesView {
     /// The best metrics of a few other services, which moved too little to be leads.
     pub weaker: Vec<MetricShift>,
     pub patterns: Vec<PatternLead>,
+    /// One line of each of the patterns, by its key.
+    #[serde(default)]
+    pub quotations: BTreeMap<String, String>,
     pub fields: Vec<FieldLead>,
     /// What a scan uses for the times that it is not given.
     pub default_windows: Option<Windows>,

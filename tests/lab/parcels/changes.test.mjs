@@ -12,7 +12,7 @@ const findTruth = (incident, what) => incident.figures.metrics.find((metric) => 
 const shorten = (address) => address.split(".")[0];
 
 let server;
-/** The rows, edges and remaining events of each incident. */
+/** The rows, calls and remaining events of each incident. */
 const views = new Map();
 before(async () => {
   const config = await readFile(process.env.INQUEST_CONFIG, "utf8");
@@ -40,25 +40,17 @@ function assertSteadyRate(value, { mean, max }) {
   assert.ok(mean / 2 < value && value <= max, `${value} is not near ${mean}`);
 }
 
-test("no host is a service, in the rows or on the map", () => {
-  for (const { services, edges } of views.values()) {
-    const names = [...services.map(({ name }) => name), ...edges.flatMap(({ from, to }) => [from, to])];
+test("no host is a service, in the rows or in the calls", () => {
+  for (const { services, calls } of views.values()) {
+    const names = [...services.map(({ name }) => name), ...calls.flatMap(({ caller, callee }) => [caller, callee])];
     assert.deepEqual(names.filter((name) => /-0\d\b|\.internal|^[\d.:]+$|localhost/.test(name)), []);
   }
   const hosts = new Set(deploys.filter(({ service }) => service === "shipment-service").map(({ host }) => host));
   assert.deepEqual(findRow(canary, "shipment-service").instances.map(({ name }) => name).toSorted(), [...hosts]);
 });
 
-test("a consumer's row has its messages, failures and lag, and its topic is an edge", () => {
-  const [consumer] = silence.victims;
-  const { charts } = findRow(canary, consumer);
-  assert.deepEqual(charts.map(({ kind }) => kind), ["traffic", "errors", "lag"]);
-  assert.ok(charts[0].messages.consumed && charts[1].messages.consumed);
-  assert.ok(views.get(silence).edges.some(({ to, topic }) => to === consumer && topic === "parcel.status"));
-});
-
 test("calls that stop are a lead, while the messages that are still handled are not", () => {
-  const { state, signals, charts, sentences } = findRow(silence, silence.victims[0]);
+  const { state, signals, sentences } = findRow(silence, silence.victims[0]);
   assert.equal(state, "stands_out");
   const stopped = signals.filter(({ kind, shift }) => kind === "stopped" && shift.query);
   const calls = stopped.find(({ shift }) => shift.name.startsWith("http_client_requests")) ?? assert.fail(JSON.stringify(sentences));
@@ -68,8 +60,6 @@ test("calls that stop are a lead, while the messages that are still handled are 
   assert.ok(sentences.some(({ key }) => stopped.some(({ shift }) => shift.key === key)), JSON.stringify(sentences));
 
   assert.deepEqual(stopped.filter(({ messages }) => messages?.consumed), []);
-  const handled = [...charts, ...signals].find(({ kind, messages }) => kind === "traffic" && messages?.consumed);
-  assertSteadyRate(handled.shift.after, findTruth(silence, "Events consumed").incident);
 });
 
 test("the callee that was deployed just before the calls stopped has a row", () => {
@@ -79,7 +69,7 @@ test("the callee that was deployed just before the calls stopped has a row", () 
 });
 
 test("the instance that differs leads, with its version and against its peer", () => {
-  const [{ name, instances, headline, signals, charts }] = views.get(canary).services;
+  const [{ name, instances, headline, signals }] = views.get(canary).services;
   const host = shorten(canary.faulty_instance);
   const { version } = deploys.find(({ tag }) => tag === canary.culprit_release);
   assert.equal(name, canary.faulty_service);
@@ -87,7 +77,7 @@ test("the instance that differs leads, with its version and against its peer", (
   assert.equal(instances.find(({ differs }) => differs).version, version);
   assert.ok(headline.includes(host) && headline.includes(version), headline);
 
-  const collection = [...charts, ...signals].find(({ shift }) => shift.name.startsWith("jvm_gc_pause_seconds"));
+  const collection = signals.find(({ shift }) => shift.name.startsWith("jvm_gc_pause_seconds"));
   assert.ok(collection, JSON.stringify(signals.map(({ text }) => text)));
   assert.equal(collection.instance, host);
   // The truth was evaluated at other times than the scan's, so the worst minutes differ a little.
@@ -97,8 +87,8 @@ test("the instance that differs leads, with its version and against its peer", (
 });
 
 test("a full heap is shown against its limit", () => {
-  const { signals, charts } = findRow(canary, canary.faulty_service);
-  const heap = [...charts, ...signals].find(({ kind, shift }) => kind === "saturation" && /heap|old generation/i.test(shift.title));
+  const { signals } = findRow(canary, canary.faulty_service);
+  const heap = signals.find(({ kind, shift }) => kind === "saturation" && /heap|old generation/i.test(shift.title));
   // TRUTH.md: the heap has 128 MB, of which up to 123.5 MiB are used.
   assert.ok(heap?.shift.after > 0.9 && heap.shift.after <= 1, JSON.stringify(heap?.shift.after ?? signals.map(({ text }) => text)));
   assert.match(heap.text, /%/);

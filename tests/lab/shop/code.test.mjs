@@ -42,12 +42,12 @@ async function visit(path) {
 
 step("four actions lead from the deploy to a finding that cites the guilty lines", async () => {
   // With a known onset, the page compares by itself.
-  const row = page.locator("#service-checkout");
+  const row = page.getByRole("list", { name: "Latest changes" }).getByRole("listitem").filter({ hasText: "checkout 1.3.0 deployed" });
   await row.getByText("Record finding").first().waitFor({ state: "attached", timeout: 180_000 });
   await page.getByText("Early results").waitFor({ state: "detached" });
 
-  await row.getByRole("heading").getByRole("link", { name: "checkout" }).click();
-  await row.getByRole("link", { name: "checkout: record coupon redemptions with the order" }).click();
+  await row.getByRole("link", { name: "Show commits" }).click();
+  await drawer().getByRole("link", { name: "checkout: record coupon redemptions with the order" }).click();
   await drawer().getByRole("button", { name: /^Cite changes/ }).last().click();
   await page.keyboard.type("moves the coupon check out of the try block.");
   await page.keyboard.press("Enter");

@@ -6,6 +6,7 @@
 use super::times::find_commit_time;
 use crate::api::load_snapshot;
 use crate::api::request::{invalid, now, request_context, time_context};
+use crate::markup::overview::axis::is_entry_of;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
 use ledger::model::command::{Command, FindingCommand};
@@ -71,19 +72,17 @@ impl Choice {
     }
 }
 
-/// Newest first. A change that is also on the timeline is listed once.
+/// Newest first. A change that was found in two ways, or is also on the timeline, is listed once.
 pub(super) async fn list_choices(slug: &Slug, state: &State) -> Result<Vec<Choice>, ApiError> {
-    let mut choices = Vec::new();
-    let mut listed_entries = Vec::new();
-    for change in load_scanned_changes(slug, state).await? {
-        if let Some(choice) = Choice::from_scan(state, &change) {
-            choices.push(choice);
-            listed_entries.extend(change.entry);
-        }
-    }
+    let mut changes = load_scanned_changes(slug, state).await?;
+    changes.retain(|change| Choice::from_scan(state, change).is_some());
+    let whole =
+        changes.iter().filter(|change| !changes.iter().any(|other| change.is_part_of(other)));
+    let mut choices: Vec<_> = whole.filter_map(|change| Choice::from_scan(state, change)).collect();
     for entry in state.timeline_entries() {
         let is_current = !state.is_retracted(entry.id);
-        if is_current && is_change(state, entry) && !listed_entries.contains(&entry.id) {
+        let is_listed = changes.iter().any(|change| is_entry_of(entry, change));
+        if is_current && is_change(state, entry) && !is_listed {
             choices.push(Choice {
                 key: entry.id.to_string(),
                 title: one_line(&entry.text, MAX_TITLE_CHARS),

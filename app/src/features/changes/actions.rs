@@ -11,58 +11,25 @@ use crate::ui::form::{CommandForm, name_form};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::Show;
 use crate::ui::submission::Submission;
-use evidence::time::Window;
-use ledger::id::{EvidenceId, StreamKey};
+use ledger::id::EvidenceId;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
-use service_types::changes::{PatternLead, Scan, ScanStatus, Signal as Measured, Target};
+use service_types::changes::{Scan, ScanStatus, Target};
 
-/// Where a lead opens.
-#[derive(Clone)]
-pub(super) struct Link(LeadLink);
-
-impl Link {
-    pub fn new(leads: Leads, target: Option<Target>) -> Option<Self> {
-        LeadLink::new(&leads.page.slug(), target?).map(Self)
-    }
-
-    pub fn to_query(leads: Leads, scan: &Scan, text: &str, window: Window) -> Option<Self> {
-        Self::new(leads, Target::of_query(scan, text, window))
-    }
-
-    pub fn to_series(leads: Leads, evidence: EvidenceId, query: &str) -> Option<Self> {
-        Self::new(leads, Target::of_series(&leads.view.read(), evidence, query))
-    }
-
-    pub fn to_signal(leads: Leads, signal: &Measured) -> Option<Self> {
-        Self::new(leads, Target::of_signal(&leads.view.read(), signal))
-    }
-
-    pub fn to_pattern(leads: Leads, lead: &PatternLead) -> Option<Self> {
-        Self::new(leads, Target::of_pattern(&leads.view.read(), lead))
-    }
-
-    pub fn render(self, class: &'static str, html: Html) -> AnyView {
-        let LeadLink { url, query } = self.0;
-        let html = html.into_string();
-        let run = move |event: MouseEvent| request_linked_run(&event);
+/// A link that opens `target`, and runs its query. `None` for a lead that cannot be opened.
+pub(super) fn render_link(
+    leads: Leads,
+    target: Option<Target>,
+    class: &'static str,
+    html: Html,
+) -> Option<AnyView> {
+    let LeadLink { url, query } = LeadLink::new(&leads.page.slug(), target?)?;
+    let html = html.into_string();
+    let run = move |event: MouseEvent| request_linked_run(&event);
+    Some(
         view! { <a class=class href=url data-run=query on:click=run inner_html=html></a> }
-            .into_any()
-    }
-}
-
-/// Like [`Link::render`], but also for a lead that cannot be opened.
-pub(super) fn render_text(link: Option<Link>, class: &'static str, html: Html) -> AnyView {
-    match link {
-        Some(link) => link.render(class, html),
-        None => view! { <span class=class inner_html=html.into_string()></span> }.into_any(),
-    }
-}
-
-/// The address of the dialog that records `text`.
-pub(super) fn link_finding(stream: &StreamKey, text: &str, evidence: EvidenceId) -> String {
-    let evidence = evidence.to_string();
-    dialog_url("kafka-finding", &[("stream", &stream.0), ("text", text), ("evidence", &evidence)])
+            .into_any(),
+    )
 }
 
 /// An item of a menu. `None` while the scan runs, since it cannot be cited yet.
@@ -70,11 +37,14 @@ pub(super) fn render_record(scan: &Scan, text: &str, evidence: EvidenceId) -> Op
     if scan.status != ScanStatus::Complete {
         return None;
     }
-    let url = link_finding(&scan.stream, text, evidence);
+    let evidence = evidence.to_string();
+    let fields =
+        [("stream", scan.stream.0.as_str()), ("text", text), ("evidence", evidence.as_str())];
+    let url = dialog_url("kafka-finding", &fields);
     Some(view! { <a class="menu-item" href=url>"Record finding"</a> }.into_any())
 }
 
-/// The menu of a lead that is not a service, for a viewer who can write.
+/// The menu of a lead, for a viewer who can write.
 pub(super) fn render_menu(leads: Leads, key: &str, name: &str, record: ViewFn) -> AnyView {
     let undo = render_undo(leads, key);
     let key = StoredValue::new(key.to_owned());

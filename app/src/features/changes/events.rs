@@ -1,12 +1,11 @@
 //! The changes beneath the large chart, each with a menu. A change that appears in the list of
 //! leads is listed there instead.
 
-use super::actions::{Link, render_dismiss, render_record, render_undo};
+use super::actions::{render_dismiss, render_link, render_record, render_undo};
 use super::commits::CommitQuery;
 use super::page::Leads;
 use super::toggle::Toggle;
 use crate::api::detected_changes::DetectedChange;
-use crate::features::code::links::CodeLinks;
 use crate::features::timeline::detected::render_entry_form;
 use crate::markup::changes::axis::Axis;
 use crate::markup::changes::change_lines::{
@@ -84,6 +83,8 @@ fn render_line(leads: Leads, axis: Axis, change: Event, is_at_its_time: bool) ->
     let face = draw_change(axis, &change).into_string();
     let chip = render_chip(&change);
     let dismissal_key = StoredValue::new(change.to_key());
+    let commits =
+        CommitQuery::of_change(leads, &change).map(|query| query.render(leads, "menu-item"));
     // An entry of the timeline has no scan, and its chip leads to its actions.
     let content = match render_items(leads, &change) {
         None => view! { <span class="change-face" inner_html=face></span> }.into_any(),
@@ -91,7 +92,7 @@ fn render_line(leads: Leads, axis: Axis, change: Event, is_at_its_time: bool) ->
             <details class="menu-anchor" aria-label=label>
                 <summary class="change-face" inner_html=face></summary>
                 <div class="menu">
-                    {items}
+                    {commits} {items}
                     <Show when=move || leads.page.can_write()>
                         {render_dismiss(leads, &dismissal_key.get_value(), "menu-item")}
                     </Show>
@@ -110,24 +111,21 @@ pub(super) fn render_chip(change: &Event) -> Option<AnyView> {
 }
 
 fn find_scan(leads: Leads, change: &Event) -> Option<Scan> {
-    if change.kind == EventKind::Commit {
-        return None;
-    }
     let kind = if change.is_logged() { ScanKind::Logs } else { ScanKind::Metrics };
     leads.find_scan(change.evidence?, kind)
 }
 
-/// The items of a change's menu, except its dismissal. `None` for a change without a scan.
+/// The items of a change's menu, except its commits and its dismissal. `None` for a change without a
+/// scan.
 pub(super) fn render_items(leads: Leads, change: &Event) -> Option<AnyView> {
+    if change.kind == EventKind::Commit {
+        let target = Target::of_change(&leads.view.read(), change);
+        return render_link(leads, target, "menu-item", "Show in the list of commits".into());
+    }
     let (axis, scan, change) = (leads.axis.get()?, find_scan(leads, change)?, change.clone());
-    let commits = CommitQuery::find(leads, &change).map(|query| {
-        let links = CodeLinks::new(leads.page, query.stream, None);
-        let links = links.within(query.window).with_fallback(query.around);
-        links.render_as("menu-item", query.text, "Show commits".to_owned())
-    });
     let source = render_source(leads, &change, &scan);
     let items = view! {
-        {commits} {source}
+        {source}
         <Show when=move || leads.page.can_write()>
             {change.evidence.and_then(|evidence| {
                 let cite = change.cite().unwrap_or_default();
@@ -149,8 +147,12 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
             view! { <a class="menu-item" href=url data-item=id>"Show the log line"</a> }.into_any(),
         );
     }
-    let link = Link::new(leads, Target::of_change(&leads.view.read(), change))?;
-    Some(link.render("menu-item", "Open query".into()))
+    render_link(
+        leads,
+        Target::of_change(&leads.view.read(), change),
+        "menu-item",
+        "Open query".into(),
+    )
 }
 
 /// Offers "Measure effect" for a release after the impact began, which is probably a rollback or a

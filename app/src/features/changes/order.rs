@@ -1,17 +1,17 @@
 //! The list of leads that opens the page. Each answer has a menu of what can be done with it.
 
 use super::actions::{render_menu, render_record};
+use super::commits::CommitQuery;
 use super::events::{render_chip, render_items};
 use super::page::Leads;
-use super::scene::open_linked_row;
+use super::table::offer_signal;
 use crate::features::query::requested::request_linked_run;
 use crate::markup::changes::answers::{draw_answer, draw_folded_changes, name_group};
 use crate::markup::changes::axis::Axis;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
-use leptos::ev::MouseEvent;
 use leptos::prelude::*;
-use service_types::changes::{Answer, Group, ScanKind, quote_text};
+use service_types::changes::{Answer, Group, ScanKind};
 
 pub(super) fn render_section(leads: Leads) -> AnyView {
     let is_empty = Memo::new(move |_| leads.order.read().is_empty());
@@ -24,10 +24,10 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
         (!is_empty.get()).then(|| {
             let parts = Group::ALL.into_iter().map(|group| render_group(leads, group));
             view! {
-                <header class="group-header svc-head"><h2>"Leads"</h2></header>
+                <header class="group-header leads-head"><h2>"Leads"</h2></header>
                 <div class="order">
                     {parts.collect_view()}
-                    <div inner_html=folds on:click=move |event| open_link(leads, &event)></div>
+                    <div inner_html=folds on:click=|event| request_linked_run(&event)></div>
                 </div>
             }
             .into_any()
@@ -77,6 +77,8 @@ fn list_rows(leads: Leads, axis: Axis, group: Group) -> Vec<Row> {
 fn render_row(leads: Leads, Row { answer, html, .. }: Row) -> AnyView {
     let (key, title) = (answer.key.clone(), answer.title.clone());
     let chip = answer.change.as_ref().and_then(render_chip);
+    let commits = answer.change.as_ref().and_then(|change| CommitQuery::of_change(leads, change));
+    let commits = commits.map(|query| query.render(leads, "link"));
     let items = ViewFn::from(move || {
         untrack(|| match &answer.change {
             Some(change) => render_items(leads, change),
@@ -86,8 +88,8 @@ fn render_row(leads: Leads, Row { answer, html, .. }: Row) -> AnyView {
     let menu = render_menu(leads, &key, &title, items);
     view! {
         <li class="answer" class:dismissed=move || leads.is_dismissed(&key)>
-            <div class="drawn" on:click=move |event| open_link(leads, &event) inner_html=html></div>
-            <div class="answer-actions">{chip} {menu}</div>
+            <div class="drawn" on:click=|event| request_linked_run(&event) inner_html=html></div>
+            <div class="answer-actions">{chip} {commits} {menu}</div>
         </li>
     }
     .into_any()
@@ -100,15 +102,5 @@ fn offer_finding(leads: Leads, answer: &Answer) -> Option<AnyView> {
         let scan = leads.find_scan(lead.evidence, ScanKind::Logs)?;
         return render_record(&scan, &lead.draft_finding(), lead.evidence);
     }
-    let signal = answer.chart.as_ref().filter(|signal| signal.link.is_empty())?;
-    let evidence = signal.evidence?;
-    let scan = leads.find_scan(evidence, ScanKind::Metrics)?;
-    let citation = signal.row.map(|row| format!(" ({evidence}:{row})")).unwrap_or_default();
-    let text = format!("{}: {}{citation}.", quote_text(&answer.service), signal.draft_clause());
-    render_record(&scan, &text, evidence)
-}
-
-fn open_link(leads: Leads, event: &MouseEvent) {
-    request_linked_run(event);
-    open_linked_row(leads, event);
+    offer_signal(leads, &answer.service, answer.chart.as_ref()?)
 }

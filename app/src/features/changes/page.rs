@@ -4,10 +4,9 @@ use super::cursor::Cursor;
 use super::form::{Settings, render_form};
 use super::scene::render_scene;
 use super::scope::render_scope;
-use super::services::OpenRows;
 use super::status::{render_coverage, render_empty, render_progress, render_requests};
 use super::toggle::Toggle;
-use super::{logs, metrics, order, services};
+use super::{order, table};
 use crate::api::changes::{ChangesPage, SharedState, read_changes};
 use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_frame};
@@ -16,7 +15,7 @@ use crate::markup::changes::axis::Axis;
 use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
-use ledger::id::{EvidenceId, StreamKey};
+use ledger::id::EvidenceId;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use service_types::alerts::AlertChart;
@@ -40,7 +39,6 @@ pub(super) struct Leads {
     pub shared: Memo<SharedState>,
     /// `None` until there is a scan.
     pub axis: Memo<Option<Axis>>,
-    pub open_rows: OpenRows,
     dismissals: Dismissals,
 }
 
@@ -73,33 +71,19 @@ impl Leads {
         self.dismissals.is_listed(key)
     }
 
-    /// The changes of the first service, and then the others from the nearest to the impact.
+    /// The nearest to the impact first.
     pub fn list_events(self) -> Vec<Event> {
         let view = self.services.read();
         let of_services = view.services.iter().flat_map(|service| &service.events);
         let mut events: Vec<&Event> = of_services.chain(&view.events).collect();
         events.retain(|event| self.is_listed(&event.to_key()));
         let impact = self.axis.get().map(Axis::find_impact).unwrap_or_default();
-        let first = view.services.first().map(|service| &service.name);
-        events.sort_by_key(|event| (Some(&event.subject) != first, event.at.0.abs_diff(impact.0)));
+        events.sort_by_key(|event| event.at.0.abs_diff(impact.0));
         events.into_iter().cloned().collect()
     }
 
     pub fn find_scan(self, evidence: EvidenceId, kind: ScanKind) -> Option<Scan> {
         self.view.read().find_scan(evidence, kind).cloned()
-    }
-
-    /// The stream of the scan that `evidence` is, or else of the log scan that `evidence` is part
-    /// of.
-    pub fn find_stream(self, evidence: EvidenceId) -> Option<StreamKey> {
-        let view = self.view.read();
-        let services = self.services.read();
-        let scans = view.scans.iter().map(|scan| (scan.evidence, &scan.stream));
-        let others = services.comparisons.iter().map(|scan| (scan.evidence, &scan.stream));
-        match scans.chain(others).find(|(id, _)| *id == evidence) {
-            Some((_, stream)) => Some(stream.clone()),
-            None => self.find_scan(evidence, ScanKind::Logs).map(|scan| scan.stream),
-        }
     }
 
     pub fn is_running(self) -> bool {
@@ -191,7 +175,6 @@ fn follow(page: PageContext, first: ChangesPage) -> Leads {
         alert: Memo::new(move |_| loaded.read().alert.clone()),
         shared,
         axis,
-        open_rows: OpenRows::new(),
         dismissals,
     };
 
@@ -238,9 +221,7 @@ fn render_leads(leads: Leads, settings: Settings) -> AnyView {
         >
             {order::render_section(leads)}
             {render_scene(leads)}
-            {services::render_section(leads)}
-            {metrics::render_section(leads)}
-            {logs::render_section(leads)}
+            {table::render_section(leads)}
             {render_coverage(leads)}
         </section>
         {has_dismissed.then(|| view! { <div>{toggle.render_switch("link", label.into_any())}</div> })}

@@ -1,4 +1,4 @@
-//! How a scan read its source: the line above the services, and the dialog that **Review** opens.
+//! How a scan read its source: the line above the table, and the dialog that **Review** opens.
 
 use crate::api::interpretation::read_interpretation;
 use crate::ui::dialog::{Dialog, DialogRequest, dialog_url};
@@ -16,7 +16,7 @@ const DIALOG: &str = "review-source";
 const MAX_UNFOLDED_ITEMS: usize = 6;
 
 /// Opens the dialog for a scan of metrics.
-pub(super) fn review_url(scan: EvidenceId) -> String {
+fn review_url(scan: EvidenceId) -> String {
     dialog_url(DIALOG, &[("evidence", &scan.to_string())])
 }
 

@@ -1,4 +1,4 @@
-//! What is above the rows: the headline, the large chart with its changes, and the map.
+//! What is between the list and the table: the state of the scans, and the large chart with its changes.
 
 use super::events::render_changes;
 use super::page::Leads;
@@ -6,11 +6,8 @@ use super::status::render_gaps;
 use crate::markup::changes::alert_chart::{draw_alert_chart, draw_lead_chart};
 use crate::markup::changes::axis::Axis;
 use crate::markup::changes::facts::emphasize;
-use crate::markup::changes::map::draw_map;
 use crate::markup::changes::shapes::keep_visible;
 use crate::markup::html::{Html, tag};
-use crate::ui::dom::closest;
-use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use service_types::alerts::AlertChart;
 use service_types::changes::MetricShift;
@@ -25,57 +22,39 @@ struct Figure {
 }
 
 pub(super) fn render_scene(leads: Leads) -> AnyView {
-    let is_shown = move |key: &str| !leads.is_dismissed(key);
-    let headline = Memo::new(move |_| {
-        if leads.shared.read().is_first_look_running {
-            leads.services.read().summarize_so_far(&leads.view.read(), &is_shown)
-        } else {
-            leads.services.read().summarize(&leads.view.read(), &is_shown)
-        }
-    });
-    let second_line = Memo::new(move |_| {
-        let services = leads.services.read();
-        let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
-        first.map(|service| service.second_line.clone()).unwrap_or_default()
-    });
+    let headline = Memo::new(move |_| write_headline(leads));
     let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());
     let caption = move || figure.get().caption.into_string();
     let chart = move || figure.get().chart.into_string();
-    let map = Memo::new(move |_| {
-        let view = leads.services.read();
-        let mut services = view.services.clone();
-        services.retain(|service| is_shown(&service.key));
-        draw_map(&services, &view.edges, &leads.page.path("changes")).into_string()
-    });
-    let open_row = move |event: MouseEvent| open_linked_row(leads, &event);
     view! {
         <div class="scene">
-            <div>
-                <h2 class="headline" aria-live="polite">{headline}</h2>
-                <p>{second_line}</p>
+            <div aria-live="polite">
+                {move || headline.get().map(|text| view! { <h2 class="headline">{text}</h2> })}
             </div>
             {render_gaps(leads)}
-            <div class="scene-body">
-                <figure class="alert-figure">
-                    <figcaption class="alert-title" inner_html=caption></figcaption>
-                    <div class="chart alert-plot" inner_html=chart></div>
-                    {render_changes(leads)}
-                </figure>
-                <div class="map-frame" on:click=open_row inner_html=move || map.get()></div>
-            </div>
+            <figure class="alert-figure">
+                <figcaption class="alert-title" inner_html=caption></figcaption>
+                <div class="chart alert-plot" inner_html=chart></div>
+                {render_changes(leads)}
+            </figure>
         </div>
     }
     .into_any()
 }
 
-/// Expands the row that a clicked link names, instead of following the link.
-pub(super) fn open_linked_row(leads: Leads, event: &MouseEvent) {
-    let link = closest(event, "[data-service]");
-    if let Some(name) = link.and_then(|link| link.get_attribute("data-service"))
-        && !(event.ctrl_key() || event.meta_key() || event.shift_key())
-    {
-        event.prevent_default();
-        leads.open_rows.reveal(name);
+/// Says that the scans are incomplete, or found little. `None` if they have found leads, because a
+/// headline would favour one of them.
+fn write_headline(leads: Leads) -> Option<String> {
+    let is_shown = |key: &str| !leads.is_dismissed(key);
+    let (services, view) = (leads.services.read(), leads.view.read());
+    let has_lead = services.find_first_lead(&is_shown).is_some()
+        || leads.order.read().list_answers().any(|answer| answer.page.is_some());
+    if has_lead {
+        None
+    } else if leads.shared.read().is_first_look_running {
+        Some(services.summarize_so_far(&view, &is_shown))
+    } else {
+        Some(services.summarize(&view, &is_shown))
     }
 }
 

@@ -129,7 +129,7 @@ pub(super) fn render_progress(leads: Leads) -> AnyView {
     view! { <For each=running key=Clone::clone children=render/> }.into_any()
 }
 
-/// Beneath the headline: what puts it in doubt, and the sources that it does not speak for.
+/// What puts the leads in doubt, and the sources that they do not speak for.
 pub(super) fn render_gaps(leads: Leads) -> AnyView {
     let scans = Memo::new(move |_| list_coverage(leads));
     let warnings = move || {

@@ -51,7 +51,7 @@ impl FrameLinks {
         effect(move |_| frames.revision.set(revision.get()));
         effect(move |_| {
             let stream = stream.get();
-            frames.links.set(untrack(|| stream.map(|stream| CodeLinks::new(page, stream, None))));
+            frames.links.set(untrack(|| stream.map(|stream| CodeLinks::new(page, stream))));
         });
         frames
     }

@@ -34,7 +34,7 @@ pub(crate) fn choose_code_stream(
 }
 
 /// The latest run of a query in a stream, and whether it is pending or has a result that stands.
-pub(crate) fn find_code_run(
+fn find_code_run(
     state: &State,
     stream: &StreamKey,
     text: &str,
@@ -55,7 +55,7 @@ pub(crate) fn find_code_run(
 }
 
 /// Whether the query failed because the repository lacks a tag, commit or path that it names.
-pub(crate) fn lacks_target(state: &State, id: EvidenceId) -> bool {
+fn lacks_target(state: &State, id: EvidenceId) -> bool {
     let reason = state.evidence.get(&id).and_then(|record| record.summary()?.reason.as_ref());
     reason.is_some_and(|reason| matches!(reason.code.as_str(), "unknown_revision" | "unknown_path"))
 }
@@ -77,7 +77,6 @@ pub(crate) struct CodeLinks {
     line: StoredValue<Option<u32>>,
     /// A result to open once it has reached this browser.
     awaited: RwSignal<Option<EvidenceId>>,
-    on_open: Option<Callback<()>>,
     /// The time range of the queries, if they need one.
     window: Option<Window>,
     /// The time whose commits are opened instead, if a revision is not found.
@@ -85,8 +84,7 @@ pub(crate) struct CodeLinks {
 }
 
 impl CodeLinks {
-    /// With `on_open`, the caller shows the result.
-    pub(crate) fn new(page: PageContext, stream: StreamKey, on_open: Option<Callback<()>>) -> Self {
+    pub(crate) fn new(page: PageContext, stream: StreamKey) -> Self {
         let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
         let links = Self {
             page,
@@ -97,7 +95,6 @@ impl CodeLinks {
             overlays: Overlays::current(),
             line: StoredValue::new(None),
             awaited: RwSignal::new(None),
-            on_open,
             window: None,
             fallback: StoredValue::new(None),
         };
@@ -109,7 +106,7 @@ impl CodeLinks {
             None => {}
         });
         effect(move |_| {
-            let Some(id) = links.awaited.get().filter(|_| on_open.is_none()) else { return };
+            let Some(id) = links.awaited.get() else { return };
             let fallback = links.fallback.get_value();
             let is_missing = links.live.with_displayed(|incident| {
                 let state = &incident?.state;
@@ -168,7 +165,6 @@ impl CodeLinks {
                 && self.open(&text, line)
             {
                 event.prevent_default();
-                self.on_open.inspect(|on_open| on_open.run(()));
             }
         };
         view! { <a class=class href=self.page.path(&path) title=title on:click=on_click>{label}</a> }.into_any()

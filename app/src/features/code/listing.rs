@@ -97,7 +97,7 @@ pub(crate) fn render_code_result(
 fn find_links(stream: StreamKey) -> Option<CodeLinks> {
     match use_context::<StreamPageLinks>() {
         Some(StreamPageLinks(links)) if !is_in_drawer() => Some(links),
-        _ => Some(CodeLinks::new(use_context::<PageContext>()?, stream, None)),
+        _ => Some(CodeLinks::new(use_context::<PageContext>()?, stream)),
     }
 }
 

@@ -27,14 +27,6 @@ pub(crate) fn request_linked_run(event: &Event) {
     REQUESTED.set(closest(event, "a").and_then(|link| link.get_attribute("data-run")));
 }
 
-/// Like [`take_run_request`], but leaves a request for a different query in place.
-pub(crate) fn take_own_run_request(text: &str) -> bool {
-    let mut requested = REQUESTED.take();
-    let is_own = requested.take_if(|requested| requested == text).is_some();
-    REQUESTED.set(requested);
-    is_own
-}
-
 /// Whether a click asked for the query `text` to be run. Call this only in an effect.
 pub(crate) fn take_run_request(text: &str) -> bool {
     REQUESTED.take().is_some_and(|requested| requested == text)

@@ -161,7 +161,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form, scope } =
         loaded;
     let initial = data.workspace.card.clone();
-    let code_links = CodeLinks::new(page, initial.key.clone(), None);
+    let code_links = CodeLinks::new(page, initial.key.clone());
     let (data, selected) = follow_stream(page, data, code_links, AddedQueries::provide());
     let workspace = Memo::new(move |_| data.read().workspace.clone());
     let card = Memo::new(move |_| workspace.read().card.clone());

@@ -18,7 +18,7 @@ const SCALE_STEP: f64 = 0.93;
 const MIN_SCALE: f64 = 0.5;
 
 /// The axis has the changes, so the wall leaves their group out.
-const LEAD_ROWS: &str = ".order-part:not([data-group=changes]) .answer, .svc";
+const LEAD_ROWS: &str = ".order-part:not([data-group=changes]) .answer";
 
 /// A card that can lose rows, and those rows, as selectors.
 struct List {

@@ -3,16 +3,14 @@
 
 use super::axis::Axis;
 use super::change_lines::{choose_icon, describe_uncertainty, draw_time, draw_title};
-use super::facts::{draw_icon, draw_qualifiers, draw_series, emphasize, link_row};
+use super::facts::{draw_icon, draw_qualifiers, draw_series, emphasize};
 use super::lead_link::LeadLink;
 use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use service_types::changes::{
-    Answer, Group, OrderOfEvents, ScanKind, Sentence, Target, write_configuration_query,
-};
+use service_types::changes::{Answer, Group, OrderOfEvents, ScanKind, Sentence, Target};
 
 /// Names a group for the style sheet.
 pub(crate) fn name_group(group: Group) -> &'static str {
@@ -43,7 +41,7 @@ pub(crate) fn draw_answer(slug: &Slug, axis: Axis, order: &OrderOfEvents, answer
     let own = answer.find_own_sentence();
     let heading = match own {
         Some(own) => draw_lead(slug, answer, own),
-        None => draw_heading(slug, axis, answer),
+        None => draw_heading(slug, answer),
     };
     let mut text = tag("h4").wrap(heading);
     for sentence in answer.sentences.iter().filter(|sentence| Some(*sentence) != own) {
@@ -87,9 +85,8 @@ fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<Html> {
     Some(tag("p").class(format!("answer-timing{opens}{closes}")).wrap(content))
 }
 
-/// Draws an answer's title as a link to its service's row. The link also lists commits: a deploy's
-/// own, or for any other change the commits to the service's files.
-fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> Html {
+/// Draws an answer's title as a link to what shows it.
+fn draw_heading(slug: &Slug, answer: &Answer) -> Html {
     let change = answer.change.as_ref();
     let title = match change {
         Some(change) if change.title == answer.title => draw_title(change),
@@ -101,29 +98,14 @@ fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> Html {
     if let Some(page) = &answer.page {
         return tag("a").set("href", format!("/i/{slug}/{page}")).wrap(title);
     }
-    // The rows are about the scanned window, so a change from days before opens its evidence.
-    let is_old = answer.precedes_origin() && answer.at.is_some_and(|at| !axis.shows_change(at));
-    if let Some(evidence) = change.and_then(|change| change.evidence).filter(|_| is_old) {
-        return tag("a").set("href", format!("/i/{slug}/{evidence}")).wrap(title);
+    match change.and_then(|change| change.evidence) {
+        Some(evidence) => tag("a").set("href", format!("/i/{slug}/{evidence}")).wrap(title),
+        None => title,
     }
-    if answer.service.is_empty() {
-        return title;
-    }
-    link_service(slug, answer, title)
 }
 
-fn link_service(slug: &Slug, answer: &Answer, content: Html) -> Html {
-    let link = LeadLink {
-        url: link_row(&format!("/i/{slug}/changes"), &answer.service),
-        query: answer.change.as_ref().and_then(|change| {
-            change.write_commit_query().or_else(|| write_configuration_query(&answer.service))
-        }),
-    };
-    link.to_tag().set("data-service", &answer.service).wrap(content)
-}
-
-/// Draws the subject, which opens its row, and the measurement, which opens its query. A log line has
-/// no figures, and nor have some stored leads, so their `own` sentence is drawn instead.
+/// Draws the subject and the measurement, which opens its query. A log line has no figures, and nor
+/// have some stored leads, so their `own` sentence is drawn instead.
 fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> Html {
     let name = answer.title.strip_suffix(&answer.figures).filter(|_| !answer.figures.is_empty());
     let (subject, fact) = match name.and_then(|name| name.split_once(": ")) {
@@ -138,11 +120,11 @@ fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> Html {
     if subject.is_empty() {
         return fact;
     }
-    link_service(slug, answer, tag("b").wrap(subject)) + ": " + fact
+    tag("b").wrap(subject) + ": " + fact
 }
 
 /// Draws a sentence, with what it quotes from a log as code.
-fn draw_fact(slug: &Slug, sentence: &Sentence) -> Html {
+pub(crate) fn draw_fact(slug: &Slug, sentence: &Sentence) -> Html {
     let Sentence { text, emphasis, target, .. } = sentence;
     let is_quote =
         matches!(target, Some(Target::Query { kind: ScanKind::Logs, .. })) && !emphasis.is_empty();
@@ -189,8 +171,7 @@ pub(crate) fn draw_folded_changes(slug: &Slug, axis: Axis, order: &OrderOfEvents
         let doubt = answer.change.as_ref().and_then(describe_uncertainty);
         let time = answer.at.map(|at| draw_time(&axis.format_time(at), at, doubt));
         let label = link_resolved(answer).unwrap_or_default();
-        tag("li")
-            .wrap(time.unwrap_or_default() + " " + draw_heading(slug, axis, answer) + " · " + label)
+        tag("li").wrap(time.unwrap_or_default() + " " + draw_heading(slug, answer) + " · " + label)
     };
     let summary =
         format!("From resolved incidents: {}", format_count(order.folded.len(), "change"));

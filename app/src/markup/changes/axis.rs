@@ -4,7 +4,6 @@
 //! than half an hour, and than both windows together, is cut short. For example, with two windows of
 //! 500 s a day apart, the baseline takes 0 to 46% of the width, and the incident 54 to 100%.
 
-use crate::format::span;
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
 use service_types::changes::Windows;
@@ -97,19 +96,6 @@ impl Axis {
         if time == at.clock() { time } else { at.short() }
     }
 
-    /// `39 s before impact`, or the time if the onset is unknown. Within the uncertainty of `at`,
-    /// neither came first.
-    pub fn relate(self, at: Micros, uncertainty_secs: i64) -> String {
-        match self.onset.map(|onset| at.secs() - onset.secs()) {
-            None => format!("at {}", self.format_time(at)),
-            Some(secs) if secs.abs() <= uncertainty_secs => "around impact".to_owned(),
-            Some(secs) => {
-                let side = if secs < 0 { "before" } else { "after" };
-                format!("{} {side} impact", span(Micros::from_secs(secs.abs()).0))
-            }
-        }
-    }
-
     /// When the impact began, or else the window.
     pub fn find_impact(self) -> Micros {
         self.onset.unwrap_or(self.windows.incident.start)
@@ -165,12 +151,5 @@ mod tests {
         for at in [100, 40_000, 86_700].map(Micros::from_secs) {
             assert_eq!(far.find_time(far.locate(at)), at);
         }
-    }
-
-    #[test]
-    fn nothing_is_before_or_after_impact_within_its_uncertainty() {
-        let axis = Axis { onset: Some(Micros::from_secs(500)), ..axis(500) };
-        let texts = [470, 490, 515].map(|secs| axis.relate(Micros::from_secs(secs), 20));
-        assert_eq!(texts, ["30\u{a0}s before impact", "around impact", "around impact"]);
     }
 }

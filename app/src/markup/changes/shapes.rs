@@ -8,8 +8,6 @@ use evidence::time::{Micros, Window};
 
 /// A line breaks where samples are this many times further apart than usual.
 const GAP_STEPS: i64 = 3;
-/// In percent of the height, so that a single line of a log stays visible.
-const MIN_BAR_HEIGHT: f64 = 6.0;
 
 /// The part of a chart that holds its lines, and the values at its edges.
 #[derive(Clone, Copy)]
@@ -79,7 +77,7 @@ impl Plot {
         tag("line").class(class).set("x2", "100%").set("y1", &y).set("y2", &y).close()
     }
 
-    /// `tone` is the class that colours it. Only a neutral line has no area beneath it.
+    /// `tone` is the class that colours it.
     pub fn draw_line(self, points: &[(Micros, f64)], tone: &str) -> Html {
         let points = keep_visible(self.axis, points);
         let longest_step = GAP_STEPS * find_usual_step(&points);
@@ -90,29 +88,11 @@ impl Plot {
         let runs = points.chunk_by(|(from, _), (to, _)| to.0 - from.0 <= longest_step);
         let runs: Vec<Vec<Position>> = runs.map(|run| run.iter().map(locate).collect()).collect();
         let line = trace_line(&runs);
-        let mut shapes = tag("path").class(format!("line {tone}")).set("d", line).close();
-        if tone != "neutral" {
-            let area = trace_area(&runs, self.measure_depth(0.0));
-            shapes += tag("path").class(format!("area {tone}")).set("d", area).close();
-        }
-        self.stretch(shapes)
-    }
-
-    /// `counts` are those of equal parts of `window`.
-    pub fn draw_bars(self, counts: &[u64], window: Window) -> Html {
-        let highest = counts.iter().copied().max().unwrap_or(0).max(1) as f64;
-        let [left, right] =
-            [window.start, window.end].map(|at| self.axis.locate(at).clamp(0.0, 100.0));
-        let width = (right - left) / counts.len().max(1) as f64;
-        // A single bar needs no gap, and must stay visible if its time is short.
-        let filled = if counts.len() == 1 { width.max(1.0) } else { 0.8 * width };
-        let mut path = String::new();
-        for (index, count) in counts.iter().enumerate().filter(|(_, count)| **count > 0) {
-            let x = left + width * index as f64;
-            let height = (100.0 * *count as f64 / highest).max(MIN_BAR_HEIGHT);
-            path += &format!("M{x:.1} 100v-{height:.0}h{filled:.2}V100z");
-        }
-        self.stretch(tag("path").class("mark series-1").set("d", path).close())
+        let area = trace_area(&runs, self.measure_depth(0.0));
+        self.stretch(
+            tag("path").class(format!("line {tone}")).set("d", line).close()
+                + tag("path").class(format!("area {tone}")).set("d", area).close(),
+        )
     }
 
     /// Scales shapes whose coordinates run from 0 to 100.
@@ -149,6 +129,8 @@ mod tests {
         let windows = Windows { baseline: window(0), incident: window(500) };
         let plot = Plot::new(Axis { windows, onset: None }, 0.0, 30.0);
         let points = [0, 10, 20, 200, 210].map(|secs| (Micros::from_secs(secs), 0.0));
-        assert_eq!(plot.draw_line(&points, "neutral").as_str().matches("h0").count(), 2);
+        let shapes = plot.draw_line(&points, "warning").into_string();
+        let (line, _) = shapes.split_once("area").unwrap();
+        assert_eq!(line.matches("h0").count(), 2);
     }
 }

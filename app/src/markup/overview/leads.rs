@@ -2,18 +2,16 @@
 
 use super::order::{ShownOrder, count_others, draw_skipped};
 use super::same_metric::defer_to_alert;
+use crate::markup::changes::answers::draw_fact;
 use crate::markup::changes::axis::Axis;
-use crate::markup::changes::facts::{draw_cell, draw_sentence, link_row};
-use crate::markup::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::markup::fragments::Room;
 use crate::markup::html::{Html, html};
-use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::state::State;
 use ledger::rules::{find_onset_of, list_impact_periods};
 use service_types::alerts::{AlertChart, FirstLeads, Outage, Present};
-use service_types::changes::{Sentence, Service, ServiceState};
+use service_types::changes::ServiceState;
 
 /// A scan's first point can be this much later than its baseline starts, although no data is missing.
 const MAX_STEP_SECS: i64 = 60;
@@ -49,8 +47,7 @@ impl Leads<'_> {
             room.leads = ShownOrder::new(&leads, axis).draw(self.slug, &notes, self.skipped);
             room.others = count_others(&leads.view);
         } else {
-            room.leads = self.draw_leads(&leads) + draw_skipped(self.skipped);
-            room.others = describe_others(&leads);
+            room.leads = self.draw_summary(&leads) + draw_skipped(self.skipped);
         }
     }
 
@@ -68,33 +65,21 @@ impl Leads<'_> {
         Some(Axis { windows, onset: find_onset_of(self.state, windows.incident) })
     }
 
-    fn link_changes(&self) -> String {
-        format!("/i/{}/changes", self.slug)
-    }
-
-    fn draw_leads(&self, leads: &FirstLeads) -> Html {
-        let shown = leads.view.choose_first_rows();
-        let mut lines = Vec::new();
-        if !leads.second_line.is_empty() {
-            lines.push(leads.second_line.as_str());
-        }
-        match shown.first().map(|service| service.state) {
-            Some(ServiceState::WithinNoise) => {
-                lines.push("These came nearest, but are within noise.");
-            }
-            Some(_) => lines.push("Leads to check, not causes."),
-            None => {}
-        }
-        let headline = draw_headline_link(self.slug, leads, Html::from(&leads.headline));
+    /// Stands in for an empty list of leads. Some stored leads have only their services' sentences.
+    fn draw_summary(&self, leads: &FirstLeads) -> Html {
+        let services = leads.view.services.iter();
+        let listed = services.filter(|service| service.state != ServiceState::WithinNoise);
         html! {
-            header class="scene" {
+            div class="scene" {
                 @if let Some(windows) = leads.windows { (self.draw_date(windows.incident.end)) }
-                h2 class="headline" { (headline) }
+                h2 class="headline" { (leads.headline) }
                 (self.draw_doubt(leads).unwrap_or_default())
-                p { (lines.join(" ")) }
-            }
-            @if !shown.is_empty() {
-                ol { @for (row, rank) in shown.iter().zip(1..) { (self.draw_lead(row, rank, self.find_scanned_axis(leads))) } }
+                @for service in listed {
+                    p {
+                        b { (service.name) } ": "
+                        @for sentence in &service.sentences { (draw_fact(self.slug, sentence)) ". " }
+                    }
+                }
             }
         }
     }
@@ -147,61 +132,5 @@ impl Leads<'_> {
         let mut done = self.state.actions.values().filter_map(|action| action.done.as_ref());
         earlier.ended.is_some_and(|ended| next.began <= ended.plus_secs(MAX_DIP_SECS))
             && !done.any(|done| (earlier.began..=next.began).contains(&done.at))
-    }
-
-    fn draw_lead(&self, service: &Service, rank: u32, axis: Option<Axis>) -> Html {
-        let row = link_row(&self.link_changes(), &service.name);
-        let draw_fact = |sentence: &Sentence| {
-            let link = draw_lead_link(self.slug, service, sentence, draw_sentence(sentence));
-            html! { p { (link) (draw_start(service, sentence)) } }
-        };
-        let mut facts = Html::default();
-        for (position, sentence) in service.sentences.iter().enumerate() {
-            // There is room for the logs of only the first lead.
-            let is_change = sentence.key.is_empty();
-            if position == 0 || is_change || rank == 1 {
-                facts += draw_fact(sentence);
-            }
-        }
-        let chart = axis.zip(service.charts.first());
-        html! {
-            li class="svc" {
-                div class="svc-row" {
-                    div class="svc-text" {
-                        h3 {
-                            span class="rank" { (rank) }
-                            a href=(row) { (service.name) }
-                            span class="meta" { (service.remark) }
-                        }
-                        (facts)
-                    }
-                    @if let Some((axis, signal)) = chart { (draw_cell(axis, signal)) }
-                }
-            }
-        }
-    }
-}
-
-/// When the measurement of a sentence began to move, if that is known and it does not say so itself.
-fn draw_start(service: &Service, sentence: &Sentence) -> Html {
-    match service.find_start(sentence).filter(|at| !sentence.text.contains(&at.clock())) {
-        Some(began) => {
-            let time = service
-                .signals
-                .first()
-                .map_or_else(|| began.clock(), |signal| signal.format_time(began));
-            html! { " " span class="meta" { "began\u{a0}" (time) } }
-        }
-        None => Html::default(),
-    }
-}
-
-fn describe_others(leads: &FirstLeads) -> String {
-    let more = leads.view.services.len() - leads.view.choose_first_rows().len();
-    match (more, leads.unchanged) {
-        (0, 0) => String::new(),
-        (0, 1) => "1 other service shows no clear change".to_owned(),
-        (0, unchanged) => format!("{unchanged} other services show no clear change"),
-        (more, _) => format!("{} to check", format_count(more, "more service")),
     }
 }

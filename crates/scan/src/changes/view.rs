@@ -14,6 +14,7 @@ use super::find::events::sort_events;
 use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
+use super::word::log_sentence::name_pattern;
 use super::{EarlierSearch, Specialist};
 use analysis::framework::registry::Context;
 use analysis::framework::scan_scope::choose_default;
@@ -23,8 +24,8 @@ use ledger::model::state::{Evidence, Progress, State};
 use log_explorer::kubernetes::load_cluster_lines;
 use serde::Serialize;
 use service_types::changes::{
-    ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
-    ServicesView, Signal, Target, Windows,
+    ChangesView, Event, Instance, InterpretationSummary, MetricLead, PatternLead, Scan, ScanKind,
+    ScanStatus, ServicesView, Signal, Target, Windows,
 };
 use service_types::error::ApiError;
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,7 +101,8 @@ pub(super) async fn build(
     let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
         Some(windows) => {
             let commits = commits::load(context.evidence(), windows.incident).await?;
-            found.events.extend(commits.iter().map(|commit| commit.event.clone()));
+            let unreleased = commits::list_unreleased(&commits, &found.events);
+            found.events.extend(unreleased);
             let mut services = build_rows(state, windows, found, &messages, &mut view);
             let patterns = [messages.listed.clone(), messages.list_unlisted()].concat();
             specialist
@@ -112,24 +114,29 @@ pub(super) async fn build(
             let quoted: BTreeSet<_> = sentences.map(|sentence| &sentence.key).collect();
             view.patterns.extend(quoted.into_iter().filter_map(|key| messages.find_unlisted(key)));
             for answer in &mut services.order.changed {
-                let quoted = answer.change.as_ref().filter(|change| change.is_quoted());
-                answer.target = quoted.and_then(|change| {
+                // A change before the origin may be from another scan than the latest.
+                let linked = (answer.change.as_ref())
+                    .filter(|change| change.is_quoted() || !answer.precedes_origin());
+                answer.target = linked.and_then(|change| {
                     find_diff(context, change).or_else(|| Target::of_change(&view, change))
                 });
                 answer.setting =
                     answer.change.as_ref().and_then(|change| messages.find_setting(change));
-                commits.iter().for_each(|commit| commit.annotate(answer));
+                commits::annotate(&commits, answer);
             }
             services
         }
         None => ServicesView::default(),
     };
+    let quote_line = |lead: &PatternLead| (lead.key.clone(), name_pattern(&lead.pattern));
+    view.quotations = view.patterns.iter().map(quote_line).collect();
     services.comparisons = traces.comparisons;
     Ok(Details { leads: ChangesView { scans, ..view }, services })
 }
 
+/// The diff of the revision that a log line announces.
 fn find_diff(context: &dyn Context, change: &Event) -> Option<Target> {
-    let (_, revision) = change.find_revisions()?;
+    let (_, revision) = change.find_revisions().filter(|_| change.is_quoted())?;
     let stream = context.find_code_stream(&change.subject)?;
     Some(Target::Code { stream, text: format!("show {}", quote(&revision)) })
 }

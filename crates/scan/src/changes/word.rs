@@ -8,5 +8,6 @@ mod describe;
 pub(super) mod findings;
 mod instances;
 pub(super) mod log_sentence;
+pub(super) mod mentions;
 mod naming;
 pub(super) mod wording;

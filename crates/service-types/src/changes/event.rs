@@ -70,10 +70,15 @@ pub enum EventKind {
     Announcement,
     /// A log line, which the title quotes, says that a process crashed or was killed.
     ProcessExit,
-    /// A repository's last commit before the onset, which may not have been deployed. It has no
-    /// subject. The title quotes it, and `after` has its hash.
+    /// A commit before the onset, which may not have been deployed. It has no subject. The title
+    /// quotes it, `after` has its hash, and `detail` its files.
     Commit,
 }
+
+/// Sources round their times, and their clocks differ a little.
+pub const CLOCK_SECS: i64 = 5;
+/// The events of one step, such as the start of a job and its first log line, are within this time.
+const SAME_STEP_SECS: i64 = 120;
 
 const CHANGE_KINDS: [(EventKind, ChangeKind); 9] = [
     (EventKind::Deploy, ChangeKind::Deploy),
@@ -120,6 +125,24 @@ impl Event {
         self.kind == EventKind::Deploy
             && !self.after.is_empty()
             && changes.into_iter().any(is_undone)
+    }
+
+    /// Whether `other` describes the same step better.
+    pub fn is_part_of(&self, other: &Self) -> bool {
+        use EventKind::{
+            Deploy, Drain, FirstLog, JobStart, JobUnfinished, Limit, Restart, Rollout,
+        };
+        use EventKind::{Setting, TargetVanished};
+        let max_secs = match (self.kind, other.kind) {
+            (FirstLog, JobStart | JobUnfinished)
+            | (Rollout, Deploy | Limit)
+            | (TargetVanished, Drain) => SAME_STEP_SECS,
+            // A program prints its settings as it starts, whether or not they have changed.
+            (Setting, Restart) => CLOCK_SECS,
+            _ => return false,
+        };
+        self.subject == other.subject
+            && (self.at.secs() - other.at.secs()).abs() <= max_secs + self.uncertainty_secs
     }
 
     /// The key that dismisses it.

@@ -28,11 +28,12 @@ impl ServicesView {
     /// Lists all changes, the most relevant first. The list of leads gives the first: those of a service
     /// that has another line there, or before the origin of the fault. Next come possible triggers, and
     /// the last deploy of each leading service, which may be a rollback. Ties keep the order of the
-    /// services' rows.
+    /// services' rows. A commit counts only if the list of leads has it.
     pub fn rank_changes(&self, onset: Option<Micros>) -> Vec<&Event> {
         // Within a row, the latest change is the nearest to the incident.
         let of_services = self.services.iter().flat_map(|service| service.events.iter().rev());
         let mut changes: Vec<&Event> = of_services.chain(&self.events).collect();
+        changes.retain(|change| change.kind != EventKind::Commit || self.order.has_change(change));
         let first_rows = self.services.iter().take(FIRST_ROWS);
         let last_deploys: Vec<&Event> = first_rows
             .filter(|row| row.state == ServiceState::StandsOut)
@@ -65,7 +66,7 @@ impl Event {
 impl Service {
     /// When the measurement of a sentence began to move, if that is known.
     pub fn find_start(&self, sentence: &Sentence) -> Option<Micros> {
-        let signals = self.charts.iter().chain(&self.signals).chain(self.overall.iter().flatten());
+        let signals = self.signals.iter().chain(self.overall.iter().flatten());
         let mut own = signals.filter(|signal| signal.shift.key == sentence.key);
         own.find_map(|signal| find_observed_start(&signal.shift))
     }

@@ -122,14 +122,14 @@ impl ServicesView {
             return None;
         }
         let own = Service {
-            charts: answer.chart.iter().cloned().collect(),
+            signals: answer.chart.iter().cloned().collect(),
             events: answer.change.iter().cloned().collect(),
             ..Service::default()
         };
         let mut rows = std::iter::once(&own).chain(self.find_row(answer)).chain(&self.services);
         rows.find_map(|row| {
             // A sentence without a key may cite a signal.
-            let mut signals = row.signals.iter().chain(&row.charts);
+            let mut signals = row.signals.iter();
             let cited = signals
                 .find(|signal| sentence.key.is_empty() && signal.cite() == sentence.citation);
             match cited {

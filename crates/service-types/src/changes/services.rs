@@ -25,8 +25,6 @@ pub struct ServicesView {
     pub events: Vec<Event>,
     /// What other sources than metrics and logs have contributed.
     pub comparisons: Vec<Comparison>,
-    /// The map of all services. Unlike `calls`, it has topics.
-    pub edges: Vec<Edge>,
     /// How each finished scan of metrics read its source.
     pub interpretations: Vec<InterpretationSummary>,
     pub order: OrderOfEvents,
@@ -198,19 +196,13 @@ pub struct Service {
     pub patterns: Vec<String>,
     /// A few words beside its name, such as `1 of 2 instances differs` or `Waits on db`.
     pub remark: String,
-    /// The page's headline if this is the first row that is shown.
+    /// The summary of all scans, if this is the first row that is shown.
     pub headline: String,
     /// The line beneath that headline; may be empty.
     pub second_line: String,
     /// At most three, in the order in which to read them.
     pub sentences: Vec<Sentence>,
-    /// At most three.
-    pub charts: Vec<Signal>,
     pub instances: Vec<Instance>,
-    /// The finding that the row offers, as Markdown with citations.
-    pub finding: String,
-    /// The first scan that the finding cites; `None` if there is no finding.
-    pub evidence: Option<EvidenceId>,
 }
 
 struct ErrorRate<'a> {
@@ -245,7 +237,7 @@ pub struct Sentence {
     /// Such as `35 lines`; may be empty.
     pub detail: String,
     pub is_guess: bool,
-    /// Whether it is about a change whose title quotes a log line.
+    /// Whether it quotes the log line or the commit of a change.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub quotes_change: bool,
     /// The key of its signal or log pattern. Empty for an event.
@@ -266,6 +258,9 @@ pub struct Instance {
     pub name: String,
     /// The host names and addresses that it is known by, without ports.
     pub addresses: Vec<String>,
+    /// The nodes on which it ran, if it is a pod.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<String>,
     /// Empty if it is unknown.
     pub version: String,
     /// When that version was first seen on it, if a scan saw it change.
@@ -275,23 +270,6 @@ pub struct Instance {
     /// The labels that identify its Kafka cluster, if it is a broker, a controller or their exporter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<BTreeMap<String, String>>,
-}
-
-/// Calls or messages that go from one service to another.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Edge {
-    /// Empty for a topic whose publisher is unknown.
-    pub from: String,
-    /// Empty for a topic whose consumer is unknown.
-    pub to: String,
-    /// `None` for calls.
-    pub topic: Option<String>,
-    /// What was measured, such as `Calls take 4 s, 50% fail`; may be empty.
-    pub text: String,
-    pub stands_out: bool,
-    /// Whether it stands out only by measurements that are back at their usual level.
-    pub has_ended: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -124,7 +124,7 @@ impl Target {
             return Self::of_message(view, lead);
         }
         let overall = service.overall.iter().flatten();
-        let mut signals = service.signals.iter().chain(&service.charts).chain(overall);
+        let mut signals = service.signals.iter().chain(overall);
         Self::of_signal(view, signals.find(|signal| signal.shift.key == sentence.key)?)
     }
 }

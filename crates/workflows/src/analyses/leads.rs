@@ -44,8 +44,6 @@ pub(crate) struct Leads {
     view: ServicesView,
     /// The keys of the sentences in the list of leads that quote a log line.
     quotes: Vec<String>,
-    /// How many other services there are.
-    unchanged: usize,
     /// Some stored leads have these instead of the view.
     #[serde(rename = "services", skip_serializing)]
     lines: Vec<LeadLine>,
@@ -76,7 +74,6 @@ impl Leads {
         scans.extend(list_evidence(changes, &view.order));
         scans.sort();
         scans.dedup();
-        let unchanged = rows.services.iter().filter(|row| row.state == ServiceState::Unchanged);
         Self {
             seq: state.seq,
             scans,
@@ -84,7 +81,6 @@ impl Leads {
             windows,
             quotes: list_quotes(changes, rows),
             view,
-            unchanged: unchanged.count(),
             lines: Vec::new(),
         }
     }
@@ -147,7 +143,7 @@ impl Leads {
         if self.headline.is_empty() {
             return None;
         }
-        let Self { headline, windows, mut view, unchanged, .. } = self;
+        let Self { headline, windows, mut view, .. } = self;
         let is_shown = |key: &str| !state.is_lead_dismissed(key);
         let mut flagged = view.services.iter().filter(|row| row.state == ServiceState::StandsOut);
         let keeps_analyses =
@@ -158,9 +154,6 @@ impl Leads {
             // The recorded headline may be about a dismissed service or answer.
             view.summarize(&ChangesView::default(), &is_shown)
         };
-        if let Some(first) = view.find_first_lead(&is_shown) {
-            current.second_line.clone_from(&first.second_line);
-        }
         let changed = std::mem::take(&mut view.order.changed).into_iter();
         view.order.changed = changed.filter_map(|answer| update_answer(state, answer)).collect();
         view.order.changed.sort_by_key(|answer| (answer.at.is_none(), answer.at));
@@ -169,14 +162,9 @@ impl Leads {
         view.events = view.events.into_iter().filter_map(|event| add_entry(state, event)).collect();
         for service in &mut view.services {
             service.sentences.retain(|sentence| is_shown(&sentence.key));
-            service.charts.retain(|chart| is_shown(&chart.shift.key));
-            let own = view.events.iter().filter(|event| event.subject == service.name);
-            service.events = own.cloned().collect();
-            service.events.sort_by_key(|event| event.at);
         }
         current.windows = windows;
         current.view = view;
-        current.unchanged = unchanged;
         Some(current)
     }
 

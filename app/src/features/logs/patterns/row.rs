@@ -160,7 +160,7 @@ fn list_searches(link: Link, pattern: &PatternRow) -> Vec<MenuItem> {
     items
 }
 
-pub(crate) fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
+fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
     let tone = match pattern.severity {
         Severity::Error => Tone::Danger,
         Severity::Warn => Tone::Warning,

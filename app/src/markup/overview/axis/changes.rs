@@ -3,7 +3,7 @@
 use super::Series;
 use crate::markup::changes::change_lines::name_event;
 use ledger::model::event::Cite;
-use ledger::model::state::State;
+use ledger::model::state::{State, TimelineEntry};
 use ledger::rules::are_alike;
 use ledger::rules::steps::trigger::list_triggers;
 use service_types::alerts::AlertReport;
@@ -45,22 +45,25 @@ fn list_unrecorded<'a>(state: &State, report: &'a AlertReport) -> Vec<&'a Event>
     unrecorded.collect()
 }
 
-/// A later scan has other evidence, so an entry also counts if it has the time and the words.
 fn is_recorded(state: &State, change: &Event) -> bool {
-    let row = change.row.and_then(|row| u32::try_from(row).ok());
-    let cites_row = |cites: &[Cite]| {
-        cites
-            .iter()
-            .any(|cite| change.evidence.map(Into::into) == Some(cite.id) && cite.line == row)
-    };
     let mut done = state.actions.values().filter(|action| {
         action.done.as_ref().is_some_and(|done| done.at.secs() == change.at.secs())
     });
-    change.entry.is_some()
-        || change.action.is_some()
-        || done.any(|action| cites_row(&action.cites))
-        || state.moments.values().any(|entry| {
-            let is_same_time = entry.occurred.at.secs() == change.at.secs();
-            cites_row(&entry.cites) || is_same_time && are_alike(&entry.text, &name_event(change))
-        })
+    change.action.is_some()
+        || done.any(|action| cites_row(&action.cites, change))
+        || state.moments.values().any(|entry| is_entry_of(entry, change))
+}
+
+/// Whether the entry records the change. A later scan has other evidence, so an entry also counts if
+/// it has the time and the words.
+pub(crate) fn is_entry_of(entry: &TimelineEntry, change: &Event) -> bool {
+    let is_same_time = entry.occurred.at.secs() == change.at.secs();
+    change.entry == Some(entry.id)
+        || cites_row(&entry.cites, change)
+        || is_same_time && are_alike(&entry.text, &name_event(change))
+}
+
+fn cites_row(cites: &[Cite], change: &Event) -> bool {
+    let row = change.row.and_then(|row| u32::try_from(row).ok());
+    cites.iter().any(|cite| change.evidence.map(Into::into) == Some(cite.id) && cite.line == row)
 }

@@ -1,6 +1,6 @@
 //! Chooses the few leads that a responder reads first, as a plain list in three groups.
 //!
-//! 1. `changed` gives the latest changes up to the onset.
+//! 1. `changed` gives the latest changes and commits up to the onset.
 //! 2. `logged` gives each service's largest new log pattern.
 //! 3. `moved` gives the first measurement of each service that stands out.
 //!
@@ -16,8 +16,6 @@ mod moved;
 #[cfg(test)]
 mod tests;
 
-pub(in crate::changes) use changed::CLOCK_SECS;
-
 use super::services::row::Rows;
 use super::services::{Findings, Times};
 use evidence::time::Window;
@@ -26,7 +24,8 @@ use service_types::changes::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// More would not fit on a laptop's screen beneath the alert. The changes before an origin are extra.
+/// More would not fit on a laptop's screen beneath the alert. Commits and the changes before an origin
+/// are extra.
 const MAX_LINES: usize = 8;
 /// No group may crowd out the other two.
 const MAX_IN_GROUP: usize = 3;
@@ -97,7 +96,10 @@ pub(in crate::changes) fn finish(
     order.moved.retain(|answer| answer.page.is_some() || places.next().is_some());
     line::remove_measured_outages(order);
 
-    let changes = order.changed.iter().filter(|answer| !answer.precedes_origin()).count();
+    let is_extra = |answer: &Answer| {
+        answer.precedes_origin() || answer.change.as_ref().is_some_and(changed::is_commit)
+    };
+    let changes = order.changed.iter().filter(|answer| !is_extra(answer)).count();
     let taken = changes + order.list_answers().filter(is_measured).count();
     let is_open = |lead: &&PatternLead| {
         let mut quoted = order.list_answers().flat_map(|answer| &answer.sentences);

@@ -3,15 +3,14 @@
 //! 1. `hosts` replaces the name of a host with that of its service, and `ending` notes what has ended.
 //!    After a recovery, `relapse` notes when each signal moved again.
 //! 2. `row` gathers what is known about each service, including what its callers saw.
-//! 3. `rank` gives each row its state and its place.
-//! 4. `sentences`, `headline` and `charts` describe each row, and `edges` the map.
+//! 3. `rank` gives each row its state and its place, from the `calls` between the services.
+//! 4. `sentences` and `headline` describe each row.
 //!
 //! For example, `web` sees its calls to `bank` fail, and fails itself. Both stand out. `bank` comes
 //! first although it reports nothing itself, with the sentence "100% of calls to bank fail, up from
 //! 0%, seen by web".
 
-mod charts;
-mod edges;
+mod calls;
 mod ending;
 mod headline;
 mod hosts;
@@ -69,8 +68,8 @@ pub(super) fn complete_signals(findings: &mut Findings, times: Times) {
 }
 
 pub(super) fn describe_rows<'a>(findings: &Findings, rows: &'a Rows<'a>) -> ServicesView {
-    let mut view = ServicesView::default();
-    edges::add_edges(&mut view, &findings.signals);
+    let mut view =
+        ServicesView { calls: calls::list(&findings.signals), ..ServicesView::default() };
     for place in rank::place_rows(rows, &view.calls, findings.has_series) {
         view.services.push(describe(place.row, place.state, rows));
     }
@@ -95,7 +94,6 @@ fn describe(row: &Row<'_>, state: ServiceState, rows: &Rows<'_>) -> Service {
     service.score = row.score();
     service.overall = SignalKind::OVERALL.map(|kind| row.find_request_total(kind).cloned());
     service.patterns = row.patterns.iter().map(|pattern| pattern.lead.key.clone()).collect();
-    service.charts = charts::choose_charts(row, differing);
     service.instances = row.list_instances(differing);
     service.remark = headline::write_remark(row, &service, rows);
     if state != ServiceState::Unchanged {
@@ -108,7 +106,6 @@ fn describe(row: &Row<'_>, state: ServiceState, rows: &Rows<'_>) -> Service {
         service.headline = headline::write_headline(row, &service);
         service.second_line = headline::write_second_line(row, rows);
     }
-    sentences::add_finding(&mut service);
     service
 }
 

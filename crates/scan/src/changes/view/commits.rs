@@ -1,19 +1,19 @@
-//! Makes a change of each repository's last commit in the hour before the onset.
+//! Makes a change of each commit in the hour before the onset, unless it is that of a release.
 //!
-//! A first look lists the commits. Nothing says whether or when one was deployed, so a commit has its
-//! own time and belongs to no service.
+//! A first look lists the commits. One that names a release is told on that release's line. Nothing
+//! says whether or when another was deployed, so it has its own time and belongs to no service.
 
-use crate::changes::relate::CLOCK_SECS;
+use crate::changes::word::mentions::mentions;
 use analysis::framework::registry::EvidenceStore;
-use evidence::display::{format_count, shorten};
-use evidence::query::code::{abbreviate, field};
+use evidence::display::shorten;
+use evidence::query::code::{abbreviate, field, is_hash};
 use evidence::query::{Query, Statement};
 use evidence::reading::{Data, Line};
 use evidence::secrets::mask;
-use evidence::time::{Micros, Window};
+use evidence::time::Window;
 use ledger::model::state::Evidence;
 use ledger::rules::find_onset_of;
-use service_types::changes::{Answer, Event, EventKind, NAME, Sentence, Target};
+use service_types::changes::{Answer, CLOCK_SECS, Event, EventKind, NAME, Sentence, Target};
 use service_types::error::ApiError;
 use std::collections::BTreeSet;
 
@@ -29,20 +29,25 @@ pub fn write_commit_search(language: &str, scanned: Window) -> Query {
     Query { ask: Statement::new(language, LOG_QUERY).into(), window }
 }
 
-pub(super) struct LastCommit {
-    pub event: Event,
+pub(super) struct Commit {
+    event: Event,
+    /// Masked and shortened.
+    subject: String,
+    /// Its subject, tags and files, in which it may name a release.
+    description: String,
     diff: Target,
-    /// Say whether it was reverted, and link to the other commits of that hour.
-    notes: Vec<Sentence>,
+    /// Says when it was reverted.
+    reversal: Option<Sentence>,
 }
 
 /// Reads each source's latest list of commits that reaches the onset of the scanned window.
 pub(super) async fn load(
     store: &dyn EvidenceStore,
     scanned: Window,
-) -> Result<Vec<LastCommit>, ApiError> {
+) -> Result<Vec<Commit>, ApiError> {
     let state = store.state();
     let onset = find_onset_of(state, scanned).unwrap_or(scanned.start);
+    let hour = onset.plus_secs(-MAX_AGE_SECS)..=onset.plus_secs(CLOCK_SECS);
     let mut sources = BTreeSet::new();
     let mut commits = Vec::new();
     for record in state.primary_evidence().rev() {
@@ -57,7 +62,10 @@ pub(super) async fn load(
         }
         match store.parse(record.id, |body| Some(body.response()?.1.data)).await {
             Ok(Data::Lines { lines, .. }) => {
-                commits.extend(LastCommit::find(record, &lines, onset, scanned));
+                let recent =
+                    lines.iter().filter(|line| line.at.is_some_and(|at| hour.contains(&at)));
+                commits
+                    .extend(recent.filter_map(|line| Commit::new(record, line, &lines, scanned)));
             }
             Ok(_) | Err(ApiError::Missing) => {}
             Err(error) => return Err(error),
@@ -66,47 +74,83 @@ pub(super) async fn load(
     Ok(commits)
 }
 
-impl LastCommit {
-    /// `lines` has the newest commit first.
-    fn find(record: &Evidence, lines: &[Line], onset: Micros, scanned: Window) -> Option<Self> {
-        let hour = onset.plus_secs(-MAX_AGE_SECS)..=onset.plus_secs(CLOCK_SECS);
-        let mut recent = lines.iter().filter(|line| line.at.is_some_and(|at| hour.contains(&at)));
-        let last = recent.next()?;
-        let hash = abbreviate(last.find_field(field::COMMIT)?);
-        let subject = shorten(&mask(&last.message), MAX_SUBJECT_CHARS);
+/// The commits that belong to none of the `changes`.
+pub(super) fn list_unreleased(commits: &[Commit], changes: &[Event]) -> Vec<Event> {
+    let released = changes.iter().filter_map(|change| find_released(commits, change));
+    let hashes: BTreeSet<&String> = released.map(|commit| &commit.event.after).collect();
+    let events = commits.iter().map(|commit| &commit.event);
+    events.filter(|event| !hashes.contains(&event.after)).cloned().collect()
+}
+
+/// Completes the line of a commit, or of a release that has one.
+pub(super) fn annotate(commits: &[Commit], answer: &mut Answer) {
+    let Some(change) = &answer.change else { return };
+    if let Some(commit) = commits.iter().find(|commit| commit.event.cite() == change.cite()) {
+        answer.target = Some(commit.diff.clone());
+        answer.sentences.extend(commit.reversal.clone());
+    } else if let Some(commit) = find_released(commits, change) {
+        answer.sentences.push(Sentence {
+            text: format!("Commit “{}”", commit.subject),
+            quotes_change: true,
+            citation: commit.event.cite(),
+            target: Some(commit.diff.clone()),
+            ..Sentence::default()
+        });
+    }
+}
+
+/// Of the commits that name the release, the one nearest to its time.
+fn find_released<'a>(commits: &'a [Commit], release: &Event) -> Option<&'a Commit> {
+    let named = commits.iter().filter(|commit| release.is_release() && commit.names(release));
+    named.min_by_key(|commit| commit.event.at.0.abs_diff(release.at.0))
+}
+
+impl Commit {
+    /// `log` has all listed commits, the newest first.
+    fn new(record: &Evidence, line: &Line, log: &[Line], scanned: Window) -> Option<Self> {
+        let hash = abbreviate(line.find_field(field::COMMIT)?);
+        let subject = shorten(&mask(&line.message), MAX_SUBJECT_CHARS);
+        let [tags, files] =
+            [field::REFS, field::FILES].map(|name| line.find_field(name).unwrap_or_default());
         let event = Event {
             kind: EventKind::Commit,
-            at: last.at?,
+            at: line.at?,
             title: format!("Commit to {}: “{subject}”", record.run()?.source),
+            detail: mask(files).into_owned(),
             after: hash.to_owned(),
             evidence: Some(record.id),
-            row: usize::try_from(last.index).ok(),
+            row: usize::try_from(line.index).ok(),
             ..Event::default()
         };
-        let note = |text: String| Sentence {
-            text,
+        // This is the subject that `git revert` writes.
+        let reverting = format!("Revert \"{}\"", line.message);
+        let revert =
+            log.iter().rfind(|other| other.at > line.at && other.message.starts_with(&reverting));
+        let reversal = revert.and_then(|revert| revert.at).map(|at| Sentence {
+            text: format!("Reverted at {}", scanned.format_time(at)),
             citation: Some(record.id.to_string()),
             target: Some(Target::Page(record.id.to_string())),
             ..Sentence::default()
-        };
-        // This is the subject that `git revert` writes.
-        let reversal = format!("Revert \"{}\"", last.message);
-        let revert =
-            lines.iter().rfind(|line| line.at > last.at && line.message.starts_with(&reversal));
-        let reverted = revert.and_then(|line| line.at).map(|at| scanned.format_time(at));
-        let mut notes: Vec<_> =
-            reverted.map(|time| note(format!("Reverted at {time}"))).into_iter().collect();
-        let earlier = recent.count();
-        notes.extend((earlier > 0).then(|| note(format_count(earlier, "earlier commit"))));
-        let diff = Target::Code { stream: record.stream.clone(), text: format!("show {hash}") };
-        Some(Self { event, diff, notes })
+        });
+        Some(Self {
+            event,
+            subject,
+            description: format!("{} {tags} {files}", line.message),
+            diff: Target::Code { stream: record.stream.clone(), text: format!("show {hash}") },
+            reversal,
+        })
     }
 
-    /// Completes the line of this commit, and leaves any other as it is.
-    pub fn annotate(&self, answer: &mut Answer) {
-        if answer.key == self.event.to_key() {
-            answer.target = Some(self.diff.clone());
-            answer.sentences.clone_from(&self.notes);
-        }
+    /// Whether the release has its hash, or it names the release's service and version.
+    fn names(&self, release: &Event) -> bool {
+        let is_own_hash = |revision: &str| {
+            is_hash(revision) && self.event.after.starts_with(abbreviate(revision))
+        };
+        let has = |name: &str| mentions(&self.description, name);
+        let version = release.after.trim_start_matches('v');
+        // A plain number, such as a generation, is in many subjects by chance.
+        let has_version = version.contains('.') && (has(version) || has(&format!("v{version}")));
+        release.find_revisions().is_some_and(|(_, revision)| is_own_hash(&revision))
+            || has_version && has(&release.subject)
     }
 }

@@ -31,7 +31,7 @@ impl Drafts {
             self.add(draft_clause(sentence), evidence.parse().ok(), row.parse().ok());
         }
         let totals = service.overall.iter().flatten();
-        for signal in service.signals.iter().chain(&service.charts).chain(totals) {
+        for signal in service.signals.iter().chain(totals) {
             self.add(signal.draft_clause(), signal.evidence, signal.row);
             // Stored findings may have these wordings.
             if signal.ended.is_some() {

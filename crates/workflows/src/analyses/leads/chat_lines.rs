@@ -46,7 +46,7 @@ fn write_answer(
     };
     title.extend(order.describe_timing(answer).map(|timing| format!(", {timing}")));
     let mut facts = vec![title.as_str()];
-    for sentence in answer.list_additions() {
+    for sentence in answer.list_additions().filter(|sentence| !sentence.quotes_change) {
         facts.push(if quotes.contains(&sentence.key) { LOGS_DIFFER } else { &sentence.text });
     }
     facts.dedup();

@@ -1,8 +1,8 @@
 //! Cuts the rows of "What changed" down to what the overview shows, so that they fit in one event.
 //!
-//! A row keeps its first sentence with that sentence's chart, its change and its new error. Parts are
-//! then added in the order of their importance, each if it still fits: the list of leads, the first
-//! rows, the changes, the map, and the rows that would move up after a dismissal.
+//! A row keeps its first sentence, its change and its new error. Parts are then added in the order of
+//! their importance, each if it still fits: the list of leads, the first rows, the changes, and the
+//! rows that would move up after a dismissal.
 
 use evidence::display::shorten;
 use evidence::time::Micros;
@@ -10,7 +10,7 @@ use ledger_format::MAX_BODY_BYTES;
 use serde::Serialize;
 use serde_json::json;
 use service_types::changes::{
-    Answer, Edge, Event, EventKind, FIRST_ROWS, MetricShift, OrderOfEvents, Sentence, Service,
+    Answer, Event, EventKind, FIRST_ROWS, MetricShift, OrderOfEvents, Sentence, Service,
     ServiceState, ServicesView, Signal,
 };
 
@@ -20,12 +20,8 @@ pub(super) const MAX_TEXT_CHARS: usize = 400;
 const MAX_OBJECTS: usize = 8;
 /// Leaves a quarter of the event for the headline and the other fields.
 const MAX_BYTES: usize = MAX_BODY_BYTES / 4 * 3;
-/// Charts are large, and every browser loads the event. Two spare rows have charts, to replace
-/// dismissed rows.
-const ROWS_WITH_CHARTS: usize = FIRST_ROWS + 2;
 /// Far more than the overview has room for, so that dismissing some leaves enough.
 const MAX_CHANGES: usize = 30;
-const MAX_EDGES: usize = 60;
 
 /// The bytes that are left in the event.
 struct Budget(usize);
@@ -40,12 +36,8 @@ impl Budget {
         true
     }
 
-    /// A row that is too large loses its chart first, and then the queries of its sentences.
+    /// A row that is too large loses the queries of its sentences.
     fn admit_row(&mut self, mut row: Service) -> Option<Service> {
-        if self.admit(&row) {
-            return Some(row);
-        }
-        row.charts.clear();
         if self.admit(&row) {
             return Some(row);
         }
@@ -55,7 +47,7 @@ impl Budget {
         self.admit(&row).then_some(row)
     }
 
-    /// An answer that is too large loses the same parts as a row.
+    /// An answer that is too large loses its chart first, and then the queries of its sentences.
     fn admit_answer(&mut self, mut answer: Answer) -> Option<Answer> {
         if self.admit(&answer) {
             return Some(answer);
@@ -75,20 +67,12 @@ impl Budget {
 pub(super) fn excerpt_rows(rows: &ServicesView, onset: Option<Micros>) -> ServicesView {
     let mut budget = Budget(MAX_BYTES);
     let listed = rows.services.iter().filter(|row| row.state != ServiceState::Unchanged);
-    // The overview draws the list of leads in place of the rows, which then need no chart.
-    let charts = if rows.order.is_empty() { ROWS_WITH_CHARTS } else { 0 };
-    let mut listed = listed.enumerate().map(|(rank, row)| {
-        let mut excerpt = excerpt_row(row);
-        excerpt.charts.extend(choose_chart(row).filter(|_| rank < charts).map(excerpt_signal));
-        excerpt
-    });
+    let mut listed = listed.map(excerpt_row);
     let mut view =
         ServicesView { order: excerpt_order(&rows.order, &mut budget), ..ServicesView::default() };
     view.services.extend(listed.by_ref().take(FIRST_ROWS).map_while(|row| budget.admit_row(row)));
     view.events = list_changes(rows, onset);
     view.events.retain(|change| budget.admit(change));
-    view.edges = list_edges(rows);
-    view.edges.retain(|edge| budget.admit(edge));
     view.services.extend(listed.map_while(|row| budget.admit_row(row)));
     view
 }
@@ -136,9 +120,7 @@ fn excerpt_row(service: &Service) -> Service {
     row.key.clone_from(&service.key);
     row.name = cut(&service.name);
     row.state = service.state;
-    row.remark = cut(&service.remark);
     row.headline = cut(&service.headline);
-    row.second_line = cut(&service.second_line);
     for (position, sentence) in service.sentences.iter().enumerate() {
         let is_change = sentence.key.is_empty();
         let is_from_logs = service.patterns.contains(&sentence.key);
@@ -148,11 +130,6 @@ fn excerpt_row(service: &Service) -> Service {
         if is_from_logs {
             row.patterns.push(sentence.key.clone());
         }
-    }
-    // The map names one instance that differs, or says how many do.
-    row.instances = service.instances.iter().filter(|one| one.differs).cloned().collect();
-    for instance in &mut row.instances {
-        instance.addresses.clear();
     }
     row
 }
@@ -164,23 +141,13 @@ fn excerpt_sentence(sentence: &Sentence) -> Sentence {
     excerpt
 }
 
-/// The chart of the first sentence that has one, or else the service's first chart.
-fn choose_chart(service: &Service) -> Option<&Signal> {
-    let drawable = || {
-        let signals = service.charts.iter().chain(&service.signals);
-        signals.filter(|signal| !signal.shift.points.is_empty())
-    };
-    let find_own = |sentence: &Sentence| drawable().find(|signal| signal.shift.key == sentence.key);
-    service.sentences.iter().find_map(find_own).or_else(|| drawable().next())
-}
-
 fn excerpt_signal(signal: &Signal) -> Signal {
     let mut excerpt = signal.clone();
     excerpt.link.clear();
     excerpt.qualifiers.clear();
     excerpt.text = cut(&signal.text);
     excerpt.shift = excerpt_shift(&signal.shift);
-    excerpt.peers = signal.peers.as_ref().map(excerpt_shift);
+    excerpt.peers = None;
     excerpt
 }
 
@@ -210,18 +177,6 @@ fn excerpt_change(change: &Event) -> Event {
     let is_entry = change.kind == EventKind::Timeline;
     excerpt.title = if is_entry { String::new() } else { cut(&change.title) };
     excerpt
-}
-
-/// The edges of the services that are listed, starting with those of the first row.
-fn list_edges(rows: &ServicesView) -> Vec<Edge> {
-    let find_rank = |edge: &Edge| {
-        let mut listed = rows.services.iter().filter(|row| row.state != ServiceState::Unchanged);
-        listed.position(|row| row.name == edge.from || row.name == edge.to)
-    };
-    let mut edges: Vec<&Edge> =
-        rows.edges.iter().filter(|edge| find_rank(edge).is_some()).collect();
-    edges.sort_by_cached_key(|edge| (!edge.stands_out, find_rank(edge)));
-    edges.into_iter().take(MAX_EDGES).cloned().collect()
 }
 
 fn cut(text: &str) -> String {

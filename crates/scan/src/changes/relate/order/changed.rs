@@ -1,5 +1,7 @@
 //! Lists the latest changes that may have preceded the onset, and counts the rest.
 //!
+//! Commits have places of their own, so that they neither hide a release nor hide behind one.
+//!
 //! If the fault recurs or creeps, the changes nearest to its origin are listed too. The alerted
 //! service's own last release or setting is always among those, because it may do harm only hours later,
 //! at the next peak of load.
@@ -10,17 +12,17 @@
 use super::{MAX_IN_GROUP, Viewpoint};
 use crate::changes::relate::services::Times;
 use crate::changes::relate::services::row::Rows;
+use crate::changes::word::mentions::mentions;
 use evidence::telemetry::{LabelRole, normalize_service, workload_of_pod};
 use evidence::time::{Micros, Window};
-use service_types::changes::{Answer, Event, EventKind, Sentence, Start, StartKind};
+use service_types::changes::{Answer, CLOCK_SECS, Event, EventKind, Sentence, Start, StartKind};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// What began a fault is more often before its first episode than before a later one.
 const PLACES_OF_ORIGIN: usize = 3;
-/// The events of one step, such as the start of a job and its first log line, are within this time.
-const SAME_STEP_SECS: i64 = 120;
-/// Sources round their times, and their clocks differ a little.
-pub(in crate::changes) const CLOCK_SECS: i64 = 5;
+/// A laptop's screen has room for this many changes and commits above the other leads.
+const MAX_CHANGES: usize = PLACES_OF_ORIGIN + MAX_IN_GROUP;
 
 pub(super) struct Changes {
     pub answers: Vec<Answer>,
@@ -51,15 +53,19 @@ pub(super) fn list(
     let starts = Starts::new(times, first_lead, viewpoint.origin.map(|origin| origin.start));
     let candidates = shown.iter().copied().filter_map(|event| {
         let start = starts.find_next(event)?;
-        let is_repeat = shown.iter().any(|other| is_part_of(event, other));
+        let is_repeat = shown.iter().any(|other| event.is_part_of(other));
         (event.kind != EventKind::TargetAppeared && !is_repeat)
             .then_some(Candidate { event, start })
     });
-    let (first, last) = candidates.partition(|candidate| candidate.start.kind.is_origin());
+    let (commits, others): (Vec<_>, Vec<_>) =
+        candidates.partition(|candidate| is_commit(candidate.event));
+    let (first, last) = others.into_iter().partition(|candidate| candidate.start.kind.is_origin());
     let first = choose_nearest(first, &name_alerted(viewpoint), PLACES_OF_ORIGIN);
     let last = choose_nearest(last, &BTreeSet::new(), MAX_IN_GROUP);
+    let free_places = MAX_CHANGES.saturating_sub(first.len() + last.len());
+    let commits = choose_commits(commits, times, viewpoint, free_places.min(MAX_IN_GROUP));
     let describe = |listed: &Candidate<'_>| listed.to_answer(&shown, times.windows.incident);
-    let answers: Vec<_> = first.iter().chain(&last).map(describe).collect();
+    let answers: Vec<_> = first.iter().chain(&commits).chain(&last).map(describe).collect();
     Changes { others: shown.len() - answers.len(), answers }
 }
 
@@ -145,20 +151,30 @@ fn choose_nearest<'a>(
     chosen
 }
 
-/// Whether `other` describes the same step better.
-fn is_part_of(event: &Event, other: &Event) -> bool {
-    use EventKind::{Deploy, Drain, FirstLog, JobStart, JobUnfinished, Limit, Restart, Rollout};
-    use EventKind::{Setting, TargetVanished};
-    let max_secs = match (event.kind, other.kind) {
-        (FirstLog, JobStart | JobUnfinished)
-        | (Rollout, Deploy | Limit)
-        | (TargetVanished, Drain) => SAME_STEP_SECS,
-        // A program prints its settings as it starts, whether or not they have changed.
-        (Setting, Restart) => CLOCK_SECS,
-        _ => return false,
+/// Fills the places with the commits of the minutes before the start. Those that name a value of the
+/// alert's labels come first, and then the latest.
+fn choose_commits<'a>(
+    mut commits: Vec<Candidate<'a>>,
+    times: Times,
+    viewpoint: Viewpoint<'_>,
+    places: usize,
+) -> Vec<Candidate<'a>> {
+    let names_alert = |commit: &Event| {
+        // A number, such as a partition's, is in many commits by chance.
+        let mut values =
+            viewpoint.labels.values().filter(|value| value.contains(char::is_alphabetic));
+        // The title begins with the name of the repository.
+        let subject = commit.title.split_once(": ").map_or("", |(_, subject)| subject);
+        values.any(|value| mentions(subject, value) || mentions(&commit.detail, value))
     };
-    event.subject == other.subject
-        && (event.at.secs() - other.at.secs()).abs() <= max_secs + event.uncertainty_secs
+    commits.retain(|commit| times.is_near(commit.event));
+    commits.sort_by_cached_key(|commit| (!names_alert(commit.event), Reverse(commit.event.at)));
+    commits.truncate(places);
+    commits
+}
+
+pub(super) fn is_commit(event: &Event) -> bool {
+    event.kind == EventKind::Commit
 }
 
 /// What happens to a node is found once for each service that had pods there.
@@ -170,8 +186,8 @@ fn is_same_node_event(one: &Event, other: &Event) -> bool {
 
 /// Whether somebody decided on it, unlike a crash, automatic scaling or a job's run.
 fn is_deliberate(event: &Event) -> bool {
-    use EventKind::{Commit, Drain, Limit, Reload, Setting, Timeline};
-    event.is_release() || matches!(event.kind, Commit | Drain | Limit | Reload | Setting | Timeline)
+    use EventKind::{Drain, Limit, Reload, Setting, Timeline};
+    event.is_release() || matches!(event.kind, Drain | Limit | Reload | Setting | Timeline)
 }
 
 impl Candidate<'_> {

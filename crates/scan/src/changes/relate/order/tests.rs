@@ -120,6 +120,29 @@ fn a_full_list_has_the_latest_changes_and_the_earliest_leads_and_the_logs_yield(
 }
 
 #[test]
+fn three_recent_commits_have_their_own_places_and_those_that_name_the_alert_come_first() {
+    let commit = |subject: &str, files: &str, secs| Event {
+        title: format!("Commit to code: {subject}"),
+        detail: files.to_owned(),
+        ..change(EventKind::Commit, "", secs)
+    };
+    let mut events = deploy_all(&[("a", -50), ("b", -40), ("c", -30)]);
+    events.extend([
+        commit("Tune cart", "", -3_000),
+        commit("Drain cart", "", -600),
+        commit("Lower a limit", "apps/cart.yaml", -500),
+        commit("Rename carton", "", -20),
+        commit("Fix a typo", "", -10),
+    ]);
+    let patterns = vec![log("web", 900, 30), log("db", 5, 2), log("cart", 70, 10)];
+    let order = Case { events, patterns, ..Case::default() }.list();
+    let times: Vec<_> = order.changed.iter().filter_map(|answer| answer.at).collect();
+    assert_eq!(times, [-600, -500, -50, -40, -30, -10].map(at));
+    assert_eq!(order.other_changes, 2);
+    assert_eq!(name(&order, Group::Logs).len(), 3);
+}
+
+#[test]
 fn a_second_measurement_of_a_service_takes_only_a_free_place() {
     let list = |others: &[&str]| {
         let mut signals = vec![rise("cart", Errors, 0), rise("cart", Saturation, 5)];

@@ -42,7 +42,7 @@ impl Hosts {
         if let Some(callee) = &mut signal.callee {
             self.resolve(callee);
         }
-        // Calls between the instances of a service are no edge, and not all of its requests.
+        // Calls between the instances of a service are no calls to another, and not all of its requests.
         if signal.callee.as_ref() == Some(&signal.service) {
             signal.callee = None;
             signal.is_total = false;

@@ -9,7 +9,7 @@
 //! noise. A release just before the impact precedes the services in which only details moved.
 //!
 //! A service that only gets more or less work from a listed one is an *echo*. It never stands out, and
-//! comes last. If it measures nothing itself, it is only on the map.
+//! comes last. If it measures nothing itself, it has no row.
 //!
 //! For example, `web` weighs 9, and its calls to `bank` fail, which weighs 2. `bank` gets 11.
 
@@ -159,7 +159,7 @@ fn is_dropped_by(row: &Row<'_>, first_lead: Option<&Row<'_>>) -> bool {
 }
 
 /// Whether the service's request rate fell to zero. That scores nothing if the baseline had an idle
-/// minute, but the row must not say "No clear change".
+/// minute, but the service is not unchanged.
 fn has_gone_idle(row: &Row<'_>) -> bool {
     row.find_request_total(SignalKind::Traffic).is_some_and(|total| {
         total.shift.after == Some(0.0) && total.shift.before.is_some_and(|rate| rate > 0.0)

@@ -1,4 +1,4 @@
-//! Chooses the three sentences of a row, and writes its finding.
+//! Chooses the three sentences of a row.
 //!
 //! Signals that measure the same thing, such as the latency of a route and of all routes, become one
 //! fact. The facts that stand out come first, and among them what moved first. What is over, such as
@@ -17,7 +17,7 @@ use super::row::{
 use crate::changes::word::log_sentence;
 use evidence::time::Micros;
 use service_types::changes::{
-    Event, EventKind, STANDS_OUT, Sentence, Service, ServiceState, Signal, SignalKind, quote_text,
+    Event, EventKind, STANDS_OUT, Sentence, ServiceState, Signal, SignalKind, quote_text,
 };
 use std::collections::BTreeSet;
 
@@ -348,7 +348,7 @@ pub(super) fn choose_sentences(
         chosen.retain(|fact| !std::ptr::eq(*fact, timely));
         chosen.insert(0, timely);
     }
-    // The caller's row and the map say how often it is called.
+    // The caller's row says how often it is called.
     let is_of_demand = |fact: &&Fact<'_>| fact.signal.is_some_and(|signal| is_demand(signal, row));
     if !chosen.iter().all(is_of_demand) {
         chosen.retain(|fact| !is_of_demand(fact));
@@ -388,29 +388,5 @@ pub(in crate::changes) fn draft_clause(sentence: &Sentence) -> String {
         quote_text(&sentence.text)
     } else {
         quote_text(&format!("{}; {}", sentence.text, sentence.detail))
-    }
-}
-
-/// The finding has the sentences that can be cited, or else those of the charts.
-pub(super) fn add_finding(service: &mut Service) {
-    let mut sentences = service.sentences.clone();
-    if sentences.is_empty() {
-        sentences.extend(service.charts.iter().map(|chart| describe_signal(chart, &service.name)));
-    }
-    let mut parts = Vec::new();
-    for sentence in &sentences {
-        let Some(citation) = &sentence.citation else { continue };
-        parts.push(format!("{} ({citation}).", draft_clause(sentence)));
-        if service.evidence.is_none() {
-            service.evidence = citation.split(':').next().and_then(|id| id.parse().ok());
-        }
-    }
-    let verdict = match service.state {
-        ServiceState::Unchanged => " shows no clear change",
-        ServiceState::WithinNoise => " is within noise",
-        _ => "",
-    };
-    if !parts.is_empty() {
-        service.finding = format!("{}{verdict}: {}", quote_text(&service.name), parts.join(" "));
     }
 }

@@ -4,7 +4,7 @@ use evidence::display::format_percent;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use service_types::changes::SignalKind::{
-    Cpu, Errors, Gauge, Lag, Latency, Percentile, Saturation, Stopped, Traffic,
+    Cpu, Errors, Gauge, Latency, Percentile, Saturation, Stopped, Traffic,
 };
 use service_types::changes::{ChangesView, EventKind, Messages, MetricShift, Windows};
 use service_types::explore::{Change, PatternRow, Severity, Tally};
@@ -113,7 +113,6 @@ fn a_third_party_that_its_caller_sees_fail_precedes_that_caller() {
     );
     let bank = &view(find(signals)).services[0];
     assert_eq!(bank.headline, "bank stands out. Errors of calls moved, seen by web.");
-    assert_eq!(bank.finding, "bank: Errors of calls moved, seen by web (E-4).");
 }
 
 #[test]
@@ -289,20 +288,6 @@ fn work_that_its_caller_no_longer_asks_for_is_no_lead() {
 }
 
 #[test]
-fn a_consumer_shows_its_messages_and_its_topic_is_an_edge() {
-    let mut published = signal("web", Traffic, 0.0);
-    published.messages = Some(Messages::Published { topic: "orders".to_owned() });
-    let mut signals = vec![published, signal("mail", Latency, 0.0)];
-    signals.extend([Lag, Errors, Traffic].map(|kind| consumed("mail", kind, 0.0)));
-    let view = view(find(signals));
-    let kinds: Vec<SignalKind> = view.services[0].charts.iter().map(|chart| chart.kind).collect();
-    assert_eq!(kinds, [Traffic, Errors, Lag]);
-    let [edge] = view.edges.as_slice() else { panic!("{:?}", view.edges) };
-    assert_eq!([edge.from.as_str(), edge.to.as_str()], ["web", "mail"]);
-    assert_eq!(edge.topic.as_deref(), Some("orders"));
-}
-
-#[test]
 fn a_new_error_gives_a_row_however_long_ago_it_first_occurred() {
     let list = |change: Change, count: u64| {
         let pattern = PatternRow {
@@ -344,19 +329,6 @@ fn a_stored_signal_gets_a_sentence_with_its_place() {
     stored.shift.scope = "mail, queue slow".to_owned();
     let services = view(find(vec![stored])).services;
     assert_eq!(list_sentences(&services[0]), ["Gauge rose to 2/s, from 1/s, queue slow"]);
-}
-
-#[test]
-fn an_edge_is_as_before_only_if_its_figures_are_close() {
-    let describe = |after: f64| {
-        let mut calls = call("web", "bank", Traffic, 0.0);
-        calls.shift.before_text = "1/s".to_owned();
-        calls.shift.after = Some(after);
-        calls.shift.after_text = format!("{after}/s");
-        view(find(vec![calls])).edges[0].text.clone()
-    };
-    assert_eq!(describe(1.1), "1.1/s, as before");
-    assert_eq!(describe(0.0), "0/s, was 1/s");
 }
 
 #[test]
@@ -403,15 +375,11 @@ fn a_full_memory_and_its_kills_displace_what_callers_saw() {
 }
 
 #[test]
-fn an_echo_follows_a_changed_service_or_is_only_on_the_map() {
+fn an_echo_follows_a_changed_service_or_has_no_row() {
     let echoes = vec![signal("db", Stopped, 2.0), call("mail", "bank", Traffic, 1.0)];
     let signals = [stop_calls(0.0), echoes].concat();
-    let findings = || Findings { events: vec![deploy("users", -33)], ..find(signals.clone()) };
-    assert_eq!(
-        list_rows(findings()),
-        ["mail StandsOut", "users Changed", "db Moved", "smtp Moved"]
-    );
-    assert!(view(findings()).edges.iter().any(|edge| edge.to == "bank"));
+    let findings = Findings { events: vec![deploy("users", -33)], ..find(signals) };
+    assert_eq!(list_rows(findings), ["mail StandsOut", "users Changed", "db Moved", "smtp Moved"]);
 }
 
 #[test]
@@ -439,42 +407,15 @@ fn ended(mut signal: Signal) -> Signal {
 }
 
 #[test]
-fn the_map_says_what_has_ended() {
-    let describe = |signals: Vec<Signal>| view(find(signals)).edges[0].text.clone();
-    let mut errors = call("web", "db", Errors, 3.0);
-    errors.is_share = true;
-    errors.shift.after_text = "27%".to_owned();
-    let mut latency = call("web", "db", Latency, 3.0);
-    latency.shift.after_text = "4 s".to_owned();
-    assert_eq!(describe(vec![errors.clone()]), "27% of calls fail");
-    assert_eq!(describe(vec![ended(errors.clone())]), "27% of calls failed until 03:51:40");
-    assert_eq!(
-        describe(vec![ended(latency.clone()), errors.clone()]),
-        "Calls took 4 s until 03:51:40, 27% fail"
-    );
-    let mut part = errors.clone();
-    part.is_total = false;
-    assert_eq!(describe(vec![ended(errors), part]), "Some calls fail");
-    let mut faster_than_before = latency.clone();
-    faster_than_before.shift.points.push((at(300), 0.7));
-    assert_eq!(describe(vec![faster_than_before]), "Calls took 4 s until 03:51:40");
-    latency.instance = Some("db-02".to_owned());
-    assert_eq!(describe(vec![latency]), "Some calls take 4 s");
-    assert_eq!(
-        describe(vec![ended(call("web", "db", Traffic, 3.0))]),
-        "Calls rose to 2/s until 03:51:40"
-    );
-    assert_eq!(describe(vec![ended(consumed("mail", Lag, 3.0))]), "lag 2/s until 03:51:40");
-}
-
-#[test]
 fn nothing_ends_while_an_instance_that_measures_it_is_not_scraped() {
     let has_ended = |service: &str, points: [(i64, f64); 2]| {
         let mut outage = signal(service, SignalKind::Down, 3.0);
         outage.shift.name = "up".to_owned();
         outage.shift.before = Some(0.0);
         outage.shift.points = points.map(|(secs, down)| (at(secs), down)).to_vec();
-        view(find(vec![ended(call("web", "db", Errors, 3.0)), outage])).edges[0].has_ended
+        let mut signals = [ended(call("web", "db", Errors, 3.0)), outage];
+        ending::add_endings(&mut signals, &[], at(-120));
+        signals[0].ended.is_some()
     };
     assert!(!has_ended("web", [(240, 1.0), (300, 1.0)]));
     assert!(has_ended("web", [(240, 1.0), (300, 0.0)]));
@@ -511,14 +452,6 @@ fn an_instance_that_leaves_discovery_is_no_recovery() {
 }
 
 #[test]
-fn an_edge_has_ended_when_all_that_stood_out_has() {
-    let has_ended = |signals: Vec<Signal>| view(find(signals)).edges[0].has_ended;
-    let errors = ended(call("web", "db", Errors, 3.0));
-    assert!(has_ended(vec![errors.clone()]));
-    assert!(!has_ended(vec![errors, call("web", "db", Latency, 3.0)]));
-}
-
-#[test]
 fn instances_that_took_turns_are_not_compared() {
     let describe = |worst_of_peers: f64| {
         let mut errors = signal("mail", Errors, 3.0);
@@ -535,9 +468,9 @@ fn instances_that_took_turns_are_not_compared() {
     };
     let alone = describe(1.1);
     assert_eq!(alone.remark, "1 of 2 instances differs");
-    assert!(alone.charts[0].peers.is_some());
+    assert!(alone.signals[0].peers.is_some());
     let in_turn = describe(2.0);
     assert_eq!(in_turn.headline, "mail stands out. Errors moved (mail-01 too).");
     assert_eq!(in_turn.remark, "");
-    assert!(in_turn.charts[0].peers.is_none());
+    assert!(in_turn.signals[0].peers.is_none());
 }
