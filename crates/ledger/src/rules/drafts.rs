@@ -6,7 +6,6 @@
 
 use crate::id::AnyId;
 use crate::model::command::ReportField;
-use crate::model::event::Cite;
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, State};
 use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::retraction_impact::RetractionImpact;
@@ -317,7 +316,8 @@ fn list_verdict_wordings(state: &State, action: &Action) -> [String; 2] {
     [format!("{name}{}", values.unwrap_or_default()), name]
 }
 
-fn describe_values(state: &State, action: &Action) -> Option<String> {
+/// The sentence with the values before and after a measured action.
+pub fn describe_values(state: &State, action: &Action) -> Option<String> {
     Some(judge_action(state, action).explain()?.without_rules().to_markup())
 }
 
@@ -346,32 +346,6 @@ fn find_latest_done(state: &State) -> Option<(&Action, &Done)> {
 fn find_outcome_seq(action: &Action, done: &Done) -> u64 {
     let measured = action.measured.as_ref().map_or(done.recorded.seq, |(stamp, ..)| stamp.seq);
     action.outcome.as_ref().map_or(measured, |outcome| outcome.stamp.seq.max(measured))
-}
-
-/// The passages that a draft with these citations quotes from the record.
-pub fn list_quotes(state: &State, cites: &[Cite]) -> Vec<String> {
-    let mut texts = Vec::new();
-    for cite in cites {
-        match cite.id {
-            AnyId::FindingId(id) => {
-                let finding = state.findings.get(&id);
-                texts.extend(finding.map(|found| skip_cited_lines(&found.text).to_owned()));
-            }
-            AnyId::HypothesisId(id) => {
-                let Some(hypothesis) = state.hypotheses.get(&id) else { continue };
-                texts.push(Statement::of(state, hypothesis).cause);
-                texts.push(hypothesis.text.clone());
-                texts.extend(state.steps(id).into_iter().map(|step| step.text));
-            }
-            AnyId::ActionId(id) => {
-                let Some(action) = state.actions.get(&id) else { continue };
-                texts.push(action.text.clone());
-                texts.extend(describe_values(state, action));
-            }
-            _ => {}
-        }
-    }
-    texts.iter().map(|text| quote(text)).filter(|quoted| !quoted.is_empty()).collect()
 }
 
 fn announce_action(action: &Action) -> String {

@@ -12,7 +12,7 @@ use ledger::model::event::Observed;
 use ledger::rules::drafts::{draft_root_cause_note, draft_summary};
 use ledger::rules::stale::{StaleSummary, check_action, check_summary};
 use ledger::rules::steps::{Step, StepRole};
-use report::{Lint, brief_with_names, lint};
+use report::brief_with_names;
 use views::chat::chat_copy;
 use views::context::ViewContext;
 use views::hypothesis_board::hypothesis_summaries;
@@ -272,24 +272,6 @@ fn what_a_person_wrote_remains_the_title() {
 }
 
 #[test]
-fn the_numbers_that_a_draft_quotes_are_not_called_uncited_but_added_ones_are() {
-    let mut fixture = explain(&[
-        (StepRole::Cause, "The pool has 8 connections. Each leak takes 1 of them."),
-        (StepRole::Trigger, "There were 16 rejections. All came at once."),
-    ]);
-    let count_uncited = |fixture: &Fixture| {
-        let lints = lint(&fixture.state);
-        lints.iter().filter(|point| matches!(point, Lint::UncitedNumber { .. })).count()
-    };
-    conclude(&mut fixture, "The pool has 8 connections. Each leak takes 1 of them.");
-    let others = count_uncited(&fixture);
-    let draft = accept_status(&mut fixture);
-    assert_eq!(count_uncited(&fixture), others, "{draft}");
-    write_status(&mut fixture, &format!("{draft} We lost 500 orders."));
-    assert!(count_uncited(&fixture) > others);
-}
-
-#[test]
 fn a_closing_citation_of_a_line_shares_its_parentheses() {
     let mut fixture = investigated();
     conclude(&mut fixture, "The disk is full (E-1:14).");
@@ -321,16 +303,13 @@ fn a_long_cause_is_shortened_in_the_title_and_whole_in_the_root_cause_note() {
     let cause = "The mailer still reads optedIn, which the shop no longer sends; it defaults to \
                  false, so all 3 workers skip every message";
     let trigger = "Release 4.13.0 includes 1fdc17d9b29d, which renames optedIn to consent";
-    let mut fixture = explain(&[(StepRole::Cause, cause), (StepRole::Trigger, trigger)]);
+    let fixture = explain(&[(StepRole::Cause, cause), (StepRole::Trigger, trigger)]);
     assert_eq!(
         hypothesis_summaries(&fixture.state)[0].title,
         "The mailer still reads optedIn, which the shop no longer sends; it defaults to false…"
     );
     let text = draft_root_cause_note(&fixture.state, &fixture.state.hypotheses[&H1]);
     assert_eq!(text, format!("Root cause: {cause} (H-1)."));
-    coordinate(&mut fixture, Command::Note(NoteCommand::WriteParagraph { text }));
-    let lints = lint(&fixture.state);
-    assert!(!lints.iter().any(|point| matches!(point, Lint::UncitedNumber { .. })), "{lints:?}");
 }
 
 #[test]
