@@ -198,5 +198,5 @@ test("a calculation checks a finding, and the post-mortem flags only a wrong num
   assert.ok(document.includes(`| checks | median ms |\n| --- | --- |\n| ${times.length} | ${median.toLocaleString("en-US")} |`), document);
   assert.ok(document.includes(`takes ${median} ms.`) && document.includes("takes 908 ms **(differs from the cited evidence)**."), document);
   const flagged = [...document.matchAll(/(F-\d+) has numbers that (.*?)\. “/g)].map(([, id, fault]) => [id, fault]);
-  assert.deepEqual(flagged, [[wrong.id, "were not found in its evidence: 908 ms"]]);
+  assert.deepEqual(flagged, [[wrong.id, "differ from its evidence: 908 ms"]]);
 });
