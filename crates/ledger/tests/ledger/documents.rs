@@ -88,12 +88,11 @@ fn manual_text_moves_the_note_to_its_own_section() {
 }
 
 #[test]
-fn a_number_in_prose_without_a_citation_is_an_open_point() {
+fn a_number_in_prose_without_a_citation_is_no_open_point() {
     let mut fixture = fixture();
+    let before = lint(&fixture.state);
     fixture.execute(&person("max"), write(Part::Summary, "It took 54 s."));
-    assert!(lint(&fixture.state).iter().any(|point| matches!(point, Lint::UncitedNumber { .. })));
-    fixture.execute(&person("max"), write(Part::Summary, "It took 54 s (F-1)."));
-    assert!(!lint(&fixture.state).iter().any(|point| matches!(point, Lint::UncitedNumber { .. })));
+    assert_eq!(lint(&fixture.state), before);
 }
 
 #[test]
