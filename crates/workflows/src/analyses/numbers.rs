@@ -88,14 +88,15 @@ impl Calculations {
             let names = OnceCell::new();
             let checker =
                 Checker { service: &service, ledger: &ledger, state: &state, names: &names };
-            let (numbers, _) = track_reads(checker.check_and_suggest(&claim)).await;
-            numbers
+            let support = Support::of(&state, &claim);
+            let (check, _) = track_reads(checker.check(&claim.text, support)).await;
+            check.map(Check::into_traced)
         });
         checking.await.map_err(failed)?
     }
 
     /// Checks the texts of the post-mortem until `max_wait` is over or the evidence store fails. A
-    /// text that cites no evidence is left out, because the ledger already reports it.
+    /// text that cites no evidence is left out, because nothing can contradict it.
     pub async fn find_number_points(
         &self,
         ledger: &LedgerId,
@@ -133,22 +134,6 @@ impl<'a> Checker<'a> {
         self.names.get_or_try_init(load).await
     }
 
-    /// Also looks for the unmatched numbers in the incident's other evidence.
-    async fn check_and_suggest(self, claim: &Claim) -> Result<Vec<TracedNumber>, ApiError> {
-        let support = Support::of(self.state, claim);
-        let cited = support.evidence.clone();
-        let mut check = self.check(&claim.text, support).await?;
-        if check.unmatched().next().is_none() {
-            return Ok(check.into_traced());
-        }
-        let others = self.load_others(&cited).await;
-        let suggest = move || {
-            check.search_elsewhere(&others);
-            check.into_traced()
-        };
-        spawn_blocking(suggest).await.map_err(failed)
-    }
-
     /// Consults the cited findings first, so that a repeated number keeps their explanation.
     async fn check(self, text: &str, support: Support) -> Result<Check, ApiError> {
         let mut findings = Vec::new();
@@ -167,7 +152,8 @@ impl<'a> Checker<'a> {
         findings: Vec<Check>,
     ) -> Result<Check, ApiError> {
         let (indexes, unreadable) = self.load_indexes(&support.evidence).await;
-        let cited = Cited { indexes, lines: support.lines.clone(), findings, unreadable };
+        let (lines, verdicts) = (support.lines.clone(), support.verdicts.clone());
+        let cited = Cited { indexes, lines, findings, verdicts, unreadable };
         let (check, mut cited) = run_check(text, cited).await?;
         if check.is_conclusive() {
             return Ok(check);
