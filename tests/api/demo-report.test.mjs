@@ -30,8 +30,13 @@ test("the timeline has the fix once", () => {
   assert.equal(readSection("Timeline").match(/^- 10 Sep 17:41/gm).length, 1);
 });
 
-test("every number is traced to its evidence", () => {
-  assert.doesNotMatch(archive, /were not found in its evidence/);
+test("every number of a finding is traced to its evidence", async () => {
+  assert.doesNotMatch(archive, /differ from its evidence/);
+  const { state } = JSON.parse(await read("/i/lock-convoy/state"));
+  for (const { id, text } of Object.values(state.findings)) {
+    const [numbers] = await visitor.send("check-numbers", { slug: "lock-convoy", "claims[0][text]": text, "claims[0][cites][0]": id });
+    assert.deepEqual(numbers.filter(({ reason }) => ["absent", "ambiguous"].includes(reason)), [], `${id}: ${text}`);
+  }
 });
 
 test("no typed section has a wrong number, an open point or an unsettled retraction", async () => {

@@ -116,9 +116,17 @@ test("citing a calculation's row confirms its number, and no other row's", async
   const { id, data } = await agent.call("calculate", { sql: `SELECT host, jobs FROM ${pasted.replace("-", "_")} ORDER BY jobs` });
   const cite = data.cites[data.table.rows.findIndex(([, jobs]) => jobs === 41)];
   const { numbers, warnings } = await claim("It was 41. Then it was 57.", id);
-  assert.deepEqual([numbers[0].reason, numbers[0].candidates[0].citation, warnings], ["ambiguous", cite, []]);
-  assert.deepEqual(numbers.map(({ hint }) => /`citation`/.test(hint)), [true, false]);
+  assert.deepEqual([numbers[0].reason, numbers[0].candidates[0].citation, warnings], ["ambiguous", undefined, []]);
+  assert.deepEqual(numbers.map(({ hint }) => /cite its line or row/.test(hint)), [true, false]);
   assert.deepEqual(outcomes(await claim(`It was 41 (${cite}). Then it was 57.`, id)), ["41 found", "57 ambiguous"]);
+});
+
+test("a calculation's row is found by its name, and no other row's value is", async () => {
+  const pasted = await pasteAsPerson("route,took\n/pay,1400\n/pay,1500\n/pay,1900\n/cart,110\n/cart,120\n/cart,170\n/home,40\n");
+  const { id } = await agent.call("calculate", { sql: `SELECT route, median(took) AS median FROM ${pasted.replace("-", "_")} GROUP BY route` });
+  const check = async (pay, cart) => outcomes(await claim(`The median of /pay is ${pay} ms and that of /cart is ${cart} ms`, id));
+  assert.deepEqual(await check("1,500", "120"), ["1,500 ms found", "120 ms found"]);
+  assert.deepEqual(await check("120", "1,500"), ["120 ms absent", "1,500 ms absent"]);
 });
 
 test("every line of a cited range counts as cited", async () => {
@@ -171,7 +179,7 @@ test("the drafted impact keeps the numbers of its finding confirmed", async () =
 
 test("the levels in a chart's headline are found, unlike the samples around them", async () => {
   const { id, headline } = await agent.call("run_query", { query: "sum(rate(calls_total[1m]))", ...window, to: "2026-09-10T13:17:00Z", step: "60s" });
-  assert.match(headline, /from 6\.8 to 41\.2 per second/);
+  assert.match(headline, /was 6\.8\/s at 13:00:00, had a high of 42\.3\/s at 13:13:00, and was 41\.2\/s at 13:17:00/);
   assert.deepEqual(outcomes(await claim("Calls went from 6.8/s to 41.2/s.", id)), ["6.8/s found", "41.2/s found"]);
   assert.deepEqual(outcomes(await claim("Calls started from 6.5/s.", id)), ["6.5/s ambiguous"]);
 });

@@ -107,7 +107,7 @@ test("a section prints task lists, and footnotes that any section defines", asyn
   assert.match(report, /The belt stopped⁽¹³⁾, and the queue was full⁽¹²⁾.*Names match \[\^a-z\]\./);
   assert.ok(report.includes("<li>☑ Restart it</li><li>☐ Oil it</li>"));
   assert.ok(report.includes("<p>⁽¹²⁾ By noon.</p><p>⁽¹³⁾ The north one.</p><p>It is old.</p>"));
-  assert.doesNotMatch(report, /not found in its evidence/);
+  assert.doesNotMatch(report, /differs? from/);
 });
 
 test("short lines, labelled lines, code and texts outside the editor keep their line ends", async () => {

@@ -238,7 +238,7 @@ test("a customer version of an earlier release still has its text and times", as
 
 test("a script can choose the appendices", async () => {
   const { slug, send } = await openIncident("Chosen by a script");
-  await send("write-impact", { text: "250 orders were late." });
+  await send("write-impact", { text: "Orders were late today." });
   await send("write-paragraph", { text: "Somebody blames the disks." });
   const rest = restClient(server.address, token, `/incidents/${slug}/exports/post-mortem`);
   const usual = await rest.call("");
@@ -255,8 +255,8 @@ test("a script can choose the appendices", async () => {
 
 test("the command line names an exporter only if it is given one", async () => {
   const { slug, send } = await openIncident("Exporter");
-  // The exporter is named only below open points, such as a number without a citation.
-  await send("write-impact", { text: "250 orders were late." });
+  // The exporter is named only below open points, such as a relative time.
+  await send("write-impact", { text: "Orders were late today." });
   const exportWith = (...flags) => succeed(["export", slug, "--data", server.data, ...flags]).stdout;
   assert.doesNotMatch(exportWith(), /Exported by/);
   assert.match(exportWith("--by", "Ada"), /Exported by Ada\./);

@@ -52,7 +52,7 @@ for (const [where, section, text] of [
       for (const format of ["md", "html", "tar"]) assert.match(await read(query, format), MARKED, `${query} as ${format}`);
     }
     await write(section, text.replace(WRONG, RIGHT));
-    assert.doesNotMatch(await read(), /differs from|not found in its evidence/);
+    assert.doesNotMatch(await read(), /differs? from/);
   });
 }
 
@@ -69,8 +69,8 @@ test("the hints and the open points check a caption only against its figure, and
   const text = 'The mail queue had 48,213 messages (E-2).\n\n![The mail queue had 48,213 messages](E-1:2-3,4 "after 4000 ms")';
   const [numbers] = await send("check-numbers", { "claims[0][text]": text });
   assert.deepEqual(numbers.map(({ offset, status }) => [offset, status]), [[text.indexOf("48,"), "found"], [text.lastIndexOf("48,"), "not_found"]]);
-  await write("summary", text);
-  assert.match(await readPoints(), /"Summary" has numbers that were not found in its evidence: 48,213\.$/m);
+  await write("summary", `The mail queue had 48,213 messages (E-2).\n\n![${WRONG}](E-1 "after 4000 ms")`);
+  assert.match(await readPoints(), /"Summary" has numbers that differ from its evidence: 53\.$/m);
 });
 
 test("an unchanged section is checked again when its finding cites other evidence", async () => {
@@ -93,7 +93,7 @@ test("a wrong number in the reasoning of a step is marked", async () => {
 test("a typed section has open points until it is removed", async () => {
   const { write, edit, readPoints } = await openReport();
   await write("background", "Yesterday we had 705 hosts.");
-  assert.match(await readPoints(), /"How this normally works" states numbers without citing evidence; it says "yesterday"/);
+  assert.match(await readPoints(), /"How this normally works" says "yesterday"/);
   await edit({ include: { section: "background", is_included: false } });
   assert.doesNotMatch(await readPoints(), /yesterday|numbers/);
 });

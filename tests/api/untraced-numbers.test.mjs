@@ -35,17 +35,16 @@ async function openLag() {
 /** For each number, the time of day at which it was found, or else its status. */
 const locate = ({ numbers }) => numbers.map(({ status, time }) => (status === "found" ? time.slice(11, 19) : status));
 
-test("a number that could match by chance is an open point, like one that the evidence lacks", async () => {
-  const { call, paste, write, readPoints } = await openLag();
+test("a number that could match by chance is no open point, unlike one that the evidence contradicts", async () => {
+  const { call, paste, record, write, readPoints } = await openLag();
   const leaders = await paste("broker,partitions\n1,864\n2,771\n3,65\n");
   // 1,700 is the sum of the three rows.
-  await write(`broker-a led 1,700 partitions (${leaders}). Later it led 1,234 (${leaders}).`);
+  await write(`broker-a led 1,700 partitions (${leaders}). Later it led 1,234 (${leaders}). We lost 500 orders.`);
   const timings = await paste(Array.from({ length: 80 }, (_, index) => `served in ${index + 10} ms`).join("\n"));
   const finding = await call("/findings", { stream, text: "It took 41 ms.", evidence: [timings] });
   assert.equal(finding.numbers[0].reason, "ambiguous");
-  const points = await readPoints();
-  assert.match(points, /"Summary" has numbers that were not found in its evidence: 1,700; 1,234\./);
-  assert.match(points, /F-1 has numbers that were not found in its evidence: 41 ms\./);
+  await record("Lag peaked at 9,943.");
+  assert.deepEqual((await readPoints()).match(/.*numbers?.*/g), ["- Finding F-2 has numbers that differ from its evidence: 9,943. “Lag peaked at 9,943.”"]);
 });
 
 for (const [text, expected] of [
@@ -69,11 +68,10 @@ for (const [text, expected] of [
   });
 }
 
-test("a number of another time is an open point, and citing its sample does not help", async () => {
-  const { record, readPoints } = await openLag();
+test("a number of another time is not traced, and citing its sample does not help", async () => {
+  const { record } = await openLag();
   const { numbers } = await record("Lag had reached 7,411 by 19:52:00.");
-  assert.deepEqual(numbers[0].candidates.map(({ time, citation }) => [time, citation ?? null]), [["2026-09-10T19:55:30Z", null]]);
-  assert.match(await readPoints(), /F-1 has numbers that were not found in its evidence: 7,411\./);
+  assert.deepEqual(numbers[0].candidates.map(({ time }) => time), ["2026-09-10T19:55:30Z"]);
   assert.deepEqual(locate(await record("Lag had reached 7,411 by 19:52:00 (E-1 at 19:55:30).")), ["not_found"]);
 });
 

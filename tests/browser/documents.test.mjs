@@ -46,15 +46,15 @@ after(async () => {
   await room?.stop();
 });
 
-test("written sections replace the generated ones, and an uncited number is an open point", async () => {
+test("written sections replace the generated ones, and a relative time is an open point", async () => {
   await follow("Edit Root cause");
-  await write("A lock was held for 54 s.");
-  await sheet.getByText("A lock was held for 54 s.", { exact: true }).waitFor();
+  await write("A lock was held today.");
+  await sheet.getByText("A lock was held today.", { exact: true }).waitFor();
   await chooseFromMenu(page, "Add section", "Key figures");
   await write("1,240 | Failed orders");
   await sheet.getByRole("definition").getByText("1,240").waitFor();
   await openPoints().getByText("Numbers and times in written sections").click();
-  await openPoints().getByRole("link", { name: /54 s/ }).waitFor();
+  await openPoints().getByRole("link", { name: /says "today"/ }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
 });
 

@@ -9,7 +9,7 @@ import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
 const LOG = "pool opened\ncheckout waited 4012 ms for token hunter2\n";
-const OPEN_POINT = /F-1 has numbers that were not found in its evidence: 4 s/;
+const OPEN_POINT = /has numbers that differ from its evidence: 8,640/;
 let server, api, browser;
 
 const statuses = ({ numbers }) => numbers.map(({ text, status, reason }) => `${text} ${reason ?? status}`);
@@ -34,7 +34,7 @@ test("replies trace each number, and a wrong one never blocks", async (context) 
   assert.deepEqual([found.evidence, found.time, found.value], ["E-1", "2026-09-10T13:05:00Z", 864]);
   assert.match(found.series, /broker="1"/);
   assert.equal(computed.arithmetic, "864 − 771 = 93");
-  assert.deepEqual(missing.elsewhere, [{ evidence: "E-2", line: 2, value: 4012, unit: "ms", text: "4.01 s" }]);
+  assert.deepEqual(missing.elsewhere, []);
   assert.deepEqual((await api.call("/items/F-1")).numbers, finding.numbers);
 
   const note = await api.call("/note", { text: "The gap is 93 (F-1), after a wait of 4,012 ms (E-2)." });
@@ -57,23 +57,25 @@ test("a claim shows its marks, and a draft its hints", async (context) => {
   await page.locator(".drawer [aria-current]", { hasText: "checkout waited" }).waitFor();
 
   await page.goto(`${server.address}/i/${server.slug}/E-1`);
-  await page.getByRole("textbox", { name: "Finding" }).fill("Broker 2 led 771. Broker 1 had 8,640 leaders. It took 9 s.");
+  await page.getByRole("textbox", { name: "Finding" }).fill("Broker 2 led 771. Broker 1 had 8,640 leaders. It took 9 s, then 17 s.");
   await page.getByText("8,640 differs from the cited evidence. E-1 has 864.").waitFor();
-  await page.getByText("9 s could not be traced to the cited evidence.").waitFor();
+  await page.getByText("Not traced to the cited evidence: 9 s · 17 s").waitFor();
   await page.getByText("Found in the cited evidence: 771").waitFor();
 
   await page.goto(`${server.address}/i/${server.slug}/post-mortem`);
-  assert.match(await page.getByRole("region", { name: "Open points" }).textContent(), OPEN_POINT);
+  const points = await page.getByRole("region", { name: "Open points" }).textContent();
+  assert.match(points, OPEN_POINT);
+  assert.doesNotMatch(points, /evidence: 4 s/);
   assert.doesNotMatch(await page.locator(".sheet").textContent(), OPEN_POINT);
   assert.deepEqual(complaints, []);
 });
 
-test("a number that could match by chance is not traced, and choosing a candidate confirms it", async (context) => {
+test("a number that could match by chance is not traced, and only its author can cite its line", async (context) => {
   const lines = Array.from({ length: 80 }, (_, index) => `served in ${index + 10} ms`);
   const { id } = await api.call("/evidence", { stream: "prometheus", title: "Timings", text: lines.join("\n") });
   const finding = await api.call("/findings", { stream: "prometheus", text: "It took 41 ms.", evidence: [id] });
   const [{ status, reason, candidates }] = finding.numbers;
-  assert.deepEqual([status, reason, candidates[0].citation], ["not_found", "ambiguous", `${id}:32`]);
+  assert.deepEqual([status, reason, candidates[0].line], ["not_found", "ambiguous", 32]);
 
   const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.id}`);
   context.after(() => profile.close());
@@ -84,12 +86,11 @@ test("a number that could match by chance is not traced, and choosing a candidat
   await page.goto(`${server.address}/i/${server.slug}/${id}`);
   const field = page.getByRole("textbox", { name: "Finding" });
   await field.fill("It took 57 ms.");
-  await page.getByText("57 ms could not be traced to the cited evidence.").waitFor();
-  await page.getByRole("button", { name: `Cite ${id}:48` }).focus();
+  await page.getByText("Not traced to the cited evidence: 57 ms").waitFor();
+  assert.equal(await page.locator(".number-hints button").count(), 0);
   assert.deepEqual(await findBarriers(page), []);
-  await page.keyboard.press("Enter");
+  await field.fill(`It took 57 ms (${id}:48).`);
   await page.getByText("Found in the cited evidence: 57 ms").waitFor();
-  assert.equal(await field.inputValue(), `It took 57 ms. (${id}:48)`);
   assert.deepEqual(complaints, []);
 });
 
@@ -119,14 +120,14 @@ test("an Impact that is shown without its citation keeps its numbers confirmed, 
   await confirmed.waitFor();
 });
 
-test("a draft that cites nothing says so, instead of missing its numbers in the evidence", async (context) => {
+test("the status dialog speaks only of a number that the evidence contradicts", async (context) => {
   const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}`);
   context.after(() => profile.close());
   await page.getByRole("link", { name: "Update", exact: true }).click();
   const dialog = page.getByRole("dialog");
-  await dialog.getByRole("textbox", { name: "Impact" }).fill("35% of calls fail, after 9 s.");
-  await dialog.getByText("This text cites no evidence").waitFor();
-  assert.doesNotMatch(await dialog.innerText(), /the cited evidence/);
+  await dialog.getByRole("textbox", { name: "Impact" }).fill("35% of calls fail. Broker 2 led 771. Broker 1 had 8,640 leaders (E-1).");
+  const hints = dialog.locator(".number-hints", { hasText: "8,640" });
+  assert.equal(await hints.innerText(), "8,640 differs from the cited evidence. E-1 has 864.");
 });
 
 test("a number that is merely not traced is underlined for every reader, and has no mark in print", async (context) => {
@@ -148,18 +149,16 @@ test("actions and pass summaries are checked", async () => {
   assert.deepEqual(statuses(await api.call("/passes/end", { conclusion: "Checkout waited 4,012 ms (E-2)." })), ["4,012 ms found"]);
 });
 
-test("only the internal export lists unmatched numbers", () => {
+test("only the internal export lists contradicted numbers, and none lists untraced ones", () => {
   const exported = (profile) => inquest(["export", server.slug, "--data", server.data, "--format", "md", "--profile", profile]).stdout;
   assert.match(exported("internal"), OPEN_POINT);
-  assert.match(exported("internal"), /A-1 has numbers that were not found in its evidence: 9,012 ms/);
-  assert.match(exported("internal"), /were not found in its evidence: 41 ms/);
+  assert.doesNotMatch(exported("internal"), /evidence: (4 s|41 ms|17 s)/);
   assert.match(exported("management"), /Under test/);
-  assert.doesNotMatch(exported("management"), /were not found in its evidence/);
+  assert.doesNotMatch(exported("management"), /differ from its evidence/);
 });
 
 test("redacted evidence is no longer searched", async () => {
   await confirmRedaction(server.ada.send, { slug: server.slug, text: "hunter2", why: "A secret." });
-  assert.deepEqual((await api.call("/items/F-1")).numbers.at(-1).elsewhere, []);
   const { status, reason, unsearched } = (await api.call("/items/N-1")).numbers.at(-1);
   assert.deepEqual([status, reason, unsearched], ["not_found", "unsearched", ["E-2"]]);
 });

@@ -27,6 +27,6 @@ test("a visitor gets from the alert to a post-mortem with the true cause and the
   assert.match(report.match(/<section id="timeline"[^]*?<\/section>/)[0], /pricing 3\.5\.0/);
   assert.doesNotMatch(report, /Not confirmed|[Pp]resumed fix|was named as the fix/);
   assert.match(report, /Seating asks pricing/);
-  assert.doesNotMatch(await page.getByRole("region", { name: "Open points" }).textContent(), /were not found in its evidence/);
+  assert.doesNotMatch(await page.getByRole("region", { name: "Open points" }).textContent(), /differ from its evidence/);
   assert.deepEqual(complaints, []);
 });

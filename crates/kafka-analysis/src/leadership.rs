@@ -54,6 +54,7 @@ use ::analysis::framework::registry::{Analysis, Context, EvidenceStore, Source, 
 use ::analysis::framework::selection::{captured_at, format_label, query_of, series_of, step_of};
 use ::views::proof::Proof;
 use async_trait::async_trait;
+use evidence::display::format_rounded;
 use evidence::query::Query;
 use evidence::query::promql::context::has_context;
 use evidence::reading::Series;
@@ -155,6 +156,9 @@ fn list_drafts(View { analysis, sections, placement, .. }: &View) -> Vec<Draft> 
     }
     // A finding may have been drafted before the placement was fetched.
     texts.extend(placement.evidence.and_then(|_| headline::draft_finding(analysis, "")));
+    // The chart labels its line with this, and findings quote it.
+    let share = analysis.to_chart().even_share();
+    texts.extend(share.map(|share| format!("Even share {}.", format_rounded(share))));
     texts.dedup();
     let drafts = texts.into_iter().map(|text| Draft::new(text, analysis.snapshot.id, None));
     drafts.chain(stored_wording::list_drafts(analysis)).collect()

@@ -7,7 +7,8 @@
 //! 1. A cited finding has it, in the same sentence (`quote`) or in other words (`repeat`).
 //! 2. A value of the evidence rounds to it and fits its sentence (`search`).
 //! 3. Inquest wrote it in a draft that the text repeats (`quote`).
-//! 4. It follows from confirmed numbers of its sentence (`derive`).
+//! 4. It stands with the same label or partner as in a draft or a cited finding (`reworded`).
+//! 5. It follows from confirmed numbers of its sentence (`derive`).
 //!
 //! A match confirms a number only if it is unlikely to be chance (`chance`). Otherwise the number
 //! is ambiguous, as is one that matches only at another time than its sentence states. Text that an
@@ -25,6 +26,7 @@ mod derive;
 mod index;
 mod quote;
 mod repeat;
+mod reworded;
 mod search;
 mod subject;
 #[cfg(test)]
@@ -39,12 +41,11 @@ use claims::measurement::{Extracted, Measurement};
 use ledger::id::EvidenceId;
 use quote::Quotes;
 use search::Search;
-use service_types::numbers::{CheckedNumber, NumberStatus, Offer, Origin, Reason, TracedNumber};
+use service_types::analyses::Draft;
+use service_types::numbers::{CheckedNumber, NumberStatus, Origin, Reason, TracedNumber};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// How many other pieces of evidence are suggested for a number.
-const MAX_ELSEWHERE: usize = 3;
 /// Each number is compared with every value. This many bytes of indexes take a few seconds, and
 /// the numbers of a text beyond that stay unsearched.
 const MAX_SEARCHED_BYTES: usize = 1 << 30;
@@ -57,6 +58,8 @@ pub struct Cited {
     pub lines: Vec<(EvidenceId, u32)>,
     /// The checks of cited findings. A text may repeat what they computed.
     pub findings: Vec<Check>,
+    /// What Inquest writes about the effect of cited actions.
+    pub verdicts: Vec<Draft>,
     /// Evidence that has no index.
     pub unreadable: Vec<EvidenceId>,
 }
@@ -85,15 +88,13 @@ enum NumberMatch {
         exact: f64,
     },
     /// The evidence has these candidates, at least one, but does not single any out.
-    Ambiguous(Vec<Offer>),
+    Ambiguous(Vec<Origin>),
     /// Only text that an agent typed has it, in this place.
     Reported(Origin),
     /// The cited evidence does not have it.
     Missing {
         /// The value that the evidence gives for the same thing. Only this makes the number wrong.
         nearest: Option<Origin>,
-        /// Its places in evidence that is not cited.
-        elsewhere: Vec<Origin>,
     },
 }
 
@@ -119,17 +120,16 @@ impl Entry {
         let offset = measurement.quantity.start;
         let to_number =
             |status: NumberStatus| CheckedNumber { text: measurement.text, offset, status };
-        let (reason, offers) = match verdict {
+        let (reason, candidates) = match verdict {
             NumberMatch::Confirmed { status, .. } => return to_number(status).into(),
-            NumberMatch::Missing { nearest, elsewhere } => {
-                return to_number(NumberStatus::NotFound { nearest, elsewhere, unsearched }).into();
+            NumberMatch::Missing { nearest } => {
+                return to_number(NumberStatus::NotFound { nearest, unsearched }).into();
             }
-            NumberMatch::Ambiguous(offers) => (Reason::Ambiguous, offers),
-            NumberMatch::Reported(origin) => (Reason::Reported, vec![Offer::new(origin, None)]),
+            NumberMatch::Ambiguous(candidates) => (Reason::Ambiguous, candidates),
+            NumberMatch::Reported(origin) => (Reason::Reported, vec![origin]),
         };
-        let nearest = offers.first().map(|offer| offer.origin.clone());
-        let status = NumberStatus::NotFound { nearest, elsewhere: Vec::new(), unsearched };
-        TracedNumber::new(to_number(status), Some(reason), offers)
+        let status = NumberStatus::NotFound { nearest: candidates.first().cloned(), unsearched };
+        TracedNumber { number: to_number(status), reason: Some(reason), candidates }
     }
 }
 
@@ -158,9 +158,13 @@ struct Sources<'a> {
 }
 
 impl Sources<'_> {
+    fn search<'s>(&'s self, wanted: &'s Measurement) -> Search<'s> {
+        Search::new(wanted, &self.trusted, &self.cited.lines, self.pins)
+    }
+
     /// Tries the first three steps of the [module](self), and then the text that agents typed.
     fn judge(&self, wanted: &Measurement) -> NumberMatch {
-        let search = Search::new(wanted, &self.trusted, &self.cited.lines, self.pins);
+        let search = self.search(wanted);
         let is_misattributed = || search.is_misattributed();
         let copied = self.quotes.find_in_findings(wanted, is_misattributed);
         if let Some(verdict @ NumberMatch::Confirmed { .. }) = copied {
@@ -213,8 +217,8 @@ impl Sources<'_> {
         let search = Search::new(wanted, &self.typed, &self.cited.lines, self.pins);
         let origin = match (search.judge(), &verdict) {
             (NumberMatch::Confirmed { .. } | NumberMatch::Reported(_), _) => search.locate(),
-            (NumberMatch::Ambiguous(offers), NumberMatch::Missing { .. }) => {
-                offers.into_iter().next().map(|offer| offer.origin)
+            (NumberMatch::Ambiguous(candidates), NumberMatch::Missing { .. }) => {
+                candidates.into_iter().next()
             }
             _ => None,
         };
@@ -233,14 +237,12 @@ fn withdraw_contradictions(entries: &mut [Entry]) {
             NumberMatch::Confirmed { status: NumberStatus::Found { origin }, .. } => {
                 stated.insert(locate(origin));
             }
-            NumberMatch::Ambiguous(offers) => {
-                stated.extend(offers.iter().map(|offer| locate(&offer.origin)))
-            }
+            NumberMatch::Ambiguous(candidates) => stated.extend(candidates.iter().map(locate)),
             _ => {}
         }
     }
     for Entry { verdict, unsearched, .. } in entries {
-        if let NumberMatch::Missing { nearest, .. } = verdict {
+        if let NumberMatch::Missing { nearest } = verdict {
             nearest.take_if(|other| !unsearched.is_empty() || stated.contains(&locate(other)));
         }
     }
@@ -255,30 +257,30 @@ impl Check {
         let quotes = Quotes::find(text, cited);
         let sources = Sources { cited, trusted, typed, pins: &pins, quotes };
         let affordable = count_affordable(&cited.indexes);
-        let mut entries = Vec::new();
+        let mut entries: Vec<Entry> = Vec::new();
         for measurement in measurements {
             let is_searched = entries.len() < affordable;
             let verdict = if is_searched {
                 sources.judge(&measurement)
             } else {
-                NumberMatch::Missing { nearest: None, elsewhere: Vec::new() }
+                NumberMatch::Missing { nearest: None }
             };
             let partial = cited.indexes.iter().filter(|index| !index.is_complete || !is_searched);
             let mut unsearched: Vec<_> = partial.map(|index| index.evidence).collect();
             unsearched.extend(&cited.unreadable);
             entries.push(Entry { measurement, verdict, unsearched });
         }
+        for position in 0..entries.len().min(affordable) {
+            if let Some(verdict) = reworded::find(&entries, position, &sources)
+                && let Some(entry) = entries.get_mut(position)
+            {
+                entry.verdict = verdict;
+            }
+        }
         derive::derive_missing(&mut entries, &times, &sources.trusted);
         derive::contradict_shares(text, &mut entries);
         withdraw_contradictions(&mut entries);
         Self { text: text.to_owned(), entries }
-    }
-
-    /// The numbers that the cited evidence does not have, as written.
-    pub fn unmatched(&self) -> impl Iterator<Item = &str> {
-        let is_absent =
-            |entry: &&Entry| entry.is_missing() && entry.is_listed() && entry.unsearched.is_empty();
-        self.entries.iter().filter(is_absent).map(|entry| entry.measurement.text.as_str())
     }
 
     /// Whether every number is confirmed.
@@ -297,20 +299,6 @@ impl Check {
         };
         let entries = self.entries.into_iter().zip(wider.entries).map(choose).collect();
         Self { text: self.text, entries }
-    }
-
-    /// Looks for the unmatched numbers in evidence that the text does not cite.
-    pub fn search_elsewhere(&mut self, others: &[Arc<Index>]) {
-        let mut others = others.to_vec();
-        others.retain(|index| index.typed != Typed::All);
-        let missing =
-            self.entries.iter_mut().filter(|entry| entry.is_missing() && entry.is_listed());
-        for Entry { measurement, verdict, .. } in missing.take(count_affordable(&others)) {
-            if let NumberMatch::Missing { elsewhere, .. } = verdict {
-                *elsewhere =
-                    Search::new(measurement, &others, &[], &[]).find_in_each(MAX_ELSEWHERE);
-            }
-        }
     }
 
     /// Like [`Self::into_traced`], without the reasons.

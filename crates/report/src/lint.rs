@@ -16,7 +16,7 @@ use ledger::id::{
 };
 use ledger::model::authoring::SectionKey;
 use ledger::model::command::ReportField;
-use ledger::model::event::{Cite, Milestone, Part};
+use ledger::model::event::{Milestone, Part};
 use ledger::model::publication::Place;
 use ledger::model::state::State;
 use ledger::rules::action_status::pending_actions;
@@ -33,12 +33,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Lint {
-    /// A sentence contains a number but cites no evidence or finding.
-    UncitedNumber {
-        place: Place,
-        /// Truncated to 160 characters.
-        sentence: String,
-    },
     /// A relative time, such as "yesterday".
     RelativeTime {
         place: Place,
@@ -83,13 +77,6 @@ pub enum Lint {
 impl Lint {
     pub fn message(&self) -> String {
         match self {
-            Self::UncitedNumber { place, sentence } => {
-                format!(
-                    "{} {}",
-                    name_place(*place),
-                    WordingFault::UncitedNumber(sentence.clone()).describe()
-                )
-            }
             Self::RelativeTime { place, words } => {
                 format!(
                     "{} {}",
@@ -135,9 +122,7 @@ impl Lint {
     /// The item to open in order to resolve this point, if it concerns one.
     pub fn target(&self) -> Option<AnyId> {
         match self {
-            Self::UncitedNumber { place, .. }
-            | Self::RelativeTime { place, .. }
-            | Self::TextRestsOnFallen(place) => match place {
+            Self::RelativeTime { place, .. } | Self::TextRestsOnFallen(place) => match place {
                 Place::Impact | Place::Stand | Place::Part(_) => None,
                 Place::Thing(id) => Some(*id),
             },
@@ -191,14 +176,14 @@ fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
             let remaining = citations(&printed);
             cites.retain(|cite| remaining.iter().any(|(id, _)| *id == cite.id));
         }
-        check_section(state, place, &printed, &cites, lints);
+        check_wording(place, &printed, lints);
         lints.extend(impact.for_citations(state, &cites).map(|_| Lint::TextRestsOnFallen(place)));
     }
 }
 
-fn check_section(state: &State, place: Place, text: &str, cites: &[Cite], lints: &mut Vec<Lint>) {
-    let faults = wording::check_own_words(state, text, cites);
-    lints.extend(faults.into_iter().filter_map(|fault| fault.into_lint(place)));
+fn check_wording(place: Place, text: &str, lints: &mut Vec<Lint>) {
+    let times = wording::list_relative_times(text);
+    lints.extend(times.map(|words| Lint::RelativeTime { place, words }));
 }
 
 fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
@@ -207,13 +192,7 @@ fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
         for version in
             paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq))
         {
-            check_section(
-                state,
-                Place::Thing(paragraph.id.into()),
-                &version.text,
-                &version.cites,
-                lints,
-            );
+            check_wording(Place::Thing(paragraph.id.into()), &version.text, lints);
         }
         lints.extend((paragraph.heads.len() > 1).then_some(Lint::Conflict(paragraph.id)));
         check_dependencies(impact, paragraph.id.into(), lints);
@@ -226,9 +205,8 @@ fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
     for entry in state.timeline_entries().filter(|entry| !state.is_retracted(entry.id)) {
         let is_printed = has_timeline
             && rows.iter().all(|choice| choice.is_shown || choice.row != entry.id.to_string());
-        // An entry's citations cover its whole text.
-        if is_printed && !entry.cites.iter().any(Cite::is_support) {
-            check_section(state, Place::Thing(entry.id.into()), &entry.text, &[], lints);
+        if is_printed {
+            check_wording(Place::Thing(entry.id.into()), &entry.text, lints);
         }
         check_dependencies(impact, entry.id.into(), lints);
     }

@@ -32,7 +32,7 @@ impl NumberPoints {
         }
         for checked in &self.sections {
             let numbers = checked.numbers.as_deref().unwrap_or_default();
-            if numbers.iter().any(|number| number.is_marked)
+            if !numbers.is_empty()
                 && let edits = state.read_section_edits(&checked.key)
                 && edits.written_at == checked.written_at
                 && let Some(text) = &edits.text
@@ -159,8 +159,7 @@ impl MarkedText<'_> {
     }
 
     fn write(&self, syntax: Syntax) -> String {
-        let marked = self.numbers.iter().filter(|number| number.is_marked);
-        let mut remarks: Vec<(usize, Doubt)> = marked
+        let mut remarks: Vec<(usize, Doubt)> = (self.numbers.iter())
             .filter_map(|number| Some((find_end(self.text, number)?, number.doubt)))
             .collect();
         // From the end, so that the earlier positions stay valid.

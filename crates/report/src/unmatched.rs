@@ -32,7 +32,7 @@ pub struct NumberPoints {
     pub(super) sections: Vec<CheckedSection>,
 }
 
-/// A number that the cited evidence lacks, or that only an agent typed.
+/// A number that the cited evidence contradicts, or that only an agent typed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoubtfulNumber {
     /// As written, with its unit.
@@ -40,14 +40,11 @@ pub struct DoubtfulNumber {
     /// Where it starts in its text, in bytes.
     pub offset: usize,
     pub doubt: Doubt,
-    /// Whether documents mark it, besides listing it as an open point.
-    pub is_marked: bool,
 }
 
 impl DoubtfulNumber {
-    /// A number that is marked.
     pub fn new(text: &str, offset: usize, doubt: Doubt) -> Self {
-        Self { text: text.to_owned(), offset, doubt, is_marked: true }
+        Self { text: text.to_owned(), offset, doubt }
     }
 }
 
@@ -109,7 +106,7 @@ impl NumberPoints {
             }
             return;
         };
-        for number in numbers.iter().filter(|number| number.is_marked).take(MAX_MARKS) {
+        for number in numbers.iter().take(MAX_MARKS) {
             self.marks.push(NumberMark::new(
                 place,
                 text,
@@ -155,7 +152,7 @@ impl From<Vec<UnmatchedNumbers>> for NumberPoints {
     }
 }
 
-/// The measurements of one text that are not in the evidence that it cites.
+/// The measurements of one text that the cited evidence contradicts, or that only an agent typed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnmatchedNumbers {
     pub place: Place,
@@ -166,7 +163,7 @@ pub struct UnmatchedNumbers {
 impl UnmatchedNumbers {
     pub fn message(&self) -> String {
         let (place, numbers) = (name_place(self.place), self.numbers.join("; "));
-        format!("{place} has numbers that were not found in its evidence: {numbers}")
+        format!("{place} has numbers that differ from its evidence: {numbers}")
     }
 
     /// The item that contains the text, if it is not a section.

@@ -39,14 +39,12 @@ pub enum NumberStatus {
         /// For an absent number, the value that the cited evidence gives for the same thing, if any.
         /// Otherwise the first candidate.
         nearest: Option<Origin>,
-        /// Where evidence that is not cited has the number.
-        elsewhere: Vec<Origin>,
         /// Cited evidence that is redacted, unreadable or too large to search completely.
         unsearched: Vec<EvidenceId>,
     },
 }
 
-/// A checked number, and what would confirm it.
+/// A checked number, and why it is not found.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TracedNumber {
     #[serde(flatten)]
@@ -56,14 +54,10 @@ pub struct TracedNumber {
     pub reason: Option<Reason>,
     /// What an ambiguous or reported number may stand for, best first. There is at least one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub candidates: Vec<Offer>,
+    pub candidates: Vec<Origin>,
 }
 
 impl TracedNumber {
-    pub fn new(number: CheckedNumber, reason: Option<Reason>, candidates: Vec<Offer>) -> Self {
-        Self { number, reason, candidates }
-    }
-
     /// Whether the cited evidence gives another value for the same thing.
     pub fn is_contradicted(&self) -> bool {
         self.reason == Some(Reason::Absent)
@@ -80,7 +74,7 @@ impl From<CheckedNumber> for TracedNumber {
             }
             NumberStatus::NotFound { .. } => Some(Reason::Unsearched),
         };
-        Self::new(number, reason, Vec::new())
+        Self { number, reason, candidates: Vec::new() }
     }
 }
 
@@ -107,21 +101,6 @@ impl Reason {
             Self::Unsearched => "unsearched",
             Self::Reported => "reported",
         }
-    }
-}
-
-/// A value that an ambiguous number may stand for.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Offer {
-    pub origin: Origin,
-    /// What to add to the text to choose it, such as `E-28:4`. `None` if that would not confirm the
-    /// number.
-    pub citation: Option<String>,
-}
-
-impl Offer {
-    pub fn new(origin: Origin, citation: Option<String>) -> Self {
-        Self { origin, citation }
     }
 }
 

@@ -50,7 +50,7 @@ pub(super) fn OpenPoints(
     let of_numbers = move |(place, message): (Place, String)| Point {
         group: match numbers.read().unsearched.contains(&place) {
             true => "Numbers not searched",
-            false => "Numbers not found in the evidence",
+            false => "Numbers to correct or verify",
         },
         message,
         item: if let Place::Thing(id) = place { Some(id) } else { None },
@@ -100,7 +100,6 @@ pub(super) fn OpenPoints(
 fn group_of(point: &Lint) -> &'static str {
     match point {
         Lint::RestsOnFallen(_) | Lint::TextRestsOnFallen(_) | Lint::CauseRefuted(_) => RETRACTIONS,
-        Lint::UncitedNumber { .. } => "Numbers that cite no evidence",
         Lint::RelativeTime { .. } => "Relative times",
         Lint::AbsenceUnproven { .. } => "Unverified zeros",
         Lint::OpenQuestion(_) => "Open questions",
@@ -150,9 +149,9 @@ fn render_point(Point { message, item, url, .. }: Point, chips: &Chips) -> AnyVi
 
 fn find_url(context: PageContext, lint: &Lint) -> String {
     match lint {
-        Lint::UncitedNumber { place, .. }
-        | Lint::RelativeTime { place, .. }
-        | Lint::TextRestsOnFallen(place) => find_text_url(context, *place),
+        Lint::RelativeTime { place, .. } | Lint::TextRestsOnFallen(place) => {
+            find_text_url(context, *place)
+        }
         Lint::NoMoment(_) => context.path("timeline"),
         _ => context.path(""),
     }

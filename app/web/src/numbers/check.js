@@ -11,14 +11,11 @@
  * @property {string} as_written
  * @typedef {{ status: "found", origin: Origin }} Found
  * @typedef {{ status: "computed", arithmetic: string, evidence: string[] }} Computed
- * @typedef {{ origin: Origin, citation: string | null }} Offer
  * @typedef {object} NotFound
  * @property {"not_found"} status
  * @property {"absent" | "ambiguous" | "reported" | "unsearched"} reason
  * @property {Origin | null} nearest
- * @property {Origin[]} elsewhere
  * @property {string[]} unsearched
- * @property {Offer[]} [candidates]
  * @typedef {{ text: string, offset: number } & (Found | Computed | NotFound)} CheckedNumber
  * @typedef {{ text: string, cites: string[] }} Claim
  * @typedef {{ slug: string, claim: Claim, resolve(numbers: CheckedNumber[] | undefined): void }} Request

@@ -99,14 +99,6 @@ function formatTime({ at }) {
 }
 
 /**
- * A value with its series and time of day.
- * @param {Origin} origin
- */
-export function describeValue(origin) {
-  return [origin.as_written, origin.series, formatTime(origin).slice(11, 19)].filter(Boolean).join(" · ");
-}
-
-/**
  * @param {string} slug
  * @param {Origin} origin
  * @returns {[string, ...(Node | string)[]][]}
@@ -137,16 +129,8 @@ function listFacts(slug, number) {
       ];
     case "not_found":
       if (number.reason === "reported" && number.nearest) return listPlace(slug, number.nearest);
-      if (number.reason === "ambiguous") {
-        const places = (number.candidates ?? []).map(({ origin }) => create("div", {}, renderLinkToValue(slug, origin), ` ${describeValue(origin)}`));
-        return [["Uncertain matches", ...places], ["Not searched", ...links(number.unsearched)]];
-      }
-      return [
-        ["Its value", number.nearest ? create("b", {}, number.nearest.as_written) : ""],
-        ...(number.nearest ? listPlace(slug, number.nearest) : []),
-        ["Same number in", ...number.elsewhere.map((origin) => renderLinkToValue(slug, origin))],
-        ["Not searched", ...links(number.unsearched)],
-      ];
+      if (number.reason === "absent" && number.nearest) return [["Its value", create("b", {}, number.nearest.as_written)], ...listPlace(slug, number.nearest)];
+      return [["Not searched", ...links(number.unsearched)]];
   }
 }
 
@@ -163,15 +147,9 @@ export function explain(slug, number) {
 }
 
 /**
- * What would fix a number, in a few words; may be empty.
+ * What the evidence has instead of a contradicted number.
  * @param {NotFound} number
  */
-export function suggest({ reason, nearest, elsewhere, candidates = [] }) {
-  if (reason === "ambiguous") {
-    // A match that can be cited has a button of its own.
-    const isOffered = candidates.some(({ citation }) => citation);
-    return nearest && !isOffered ? `${nearest.evidence} has only an uncertain match: ${describeValue(nearest)}.` : "";
-  }
-  const others = elsewhere.map(({ evidence }) => evidence).join(", ");
-  return [nearest && `${nearest.evidence} has ${nearest.as_written}.`, others && `The same number occurs in ${others}; check that it means the same.`].filter(Boolean).join(" ");
+export function describeContradiction({ nearest }) {
+  return nearest ? `${nearest.evidence} has ${nearest.as_written}.` : "";
 }

@@ -1,11 +1,20 @@
 // Checks the numbers in a form's text while it is typed.
 
 import { check } from "./check.js";
-import { create, describeValue, getOutcome, listNotFound, renderStatus, suggest } from "./explain.js";
+import { create, describeContradiction, getOutcome, listNotFound, renderStatus } from "./explain.js";
 
-/** @import { CheckedNumber, Offer } from "./check.js" */
+/** @import { CheckedNumber } from "./check.js" */
 
 const TYPING_PAUSE_MS = 400;
+
+/** The start of the one line that lists the numbers of an outcome. */
+const LABELS = /** @type {const} */ ([
+  ["found", "Found in the cited evidence: "],
+  ["computed", "Computed: "],
+  ["untraced", "Not traced to the cited evidence: "],
+  ["unsearched", "Not searched: "],
+  ["reported", "Reported by an agent, not verified: "],
+]);
 
 /**
  * @param {HTMLElement} hints
@@ -16,7 +25,8 @@ export function followDraft(hints, slug, signal) {
   const form = hints.closest("form");
   if (!form) return;
   // A form can have several composers, each with its own hints.
-  const findField = () => hints.closest(".composer")?.querySelector("textarea") ?? form.elements.namedItem("text");
+  const composer = hints.closest(".composer");
+  const findField = () => composer?.querySelector("textarea") ?? form.elements.namedItem("text");
   let timer = 0;
   let latest = "";
   const update = async () => {
@@ -27,7 +37,7 @@ export function followDraft(hints, slug, signal) {
     const numbers = await check(slug, claim);
     if (key !== latest) return;
     if (!numbers) latest = "";
-    const content = create("div", {}, ...render(numbers, findField, claim.cites.length > 0 || hasCitation(claim.text)));
+    const content = create("div", {}, ...render(numbers, composer !== null));
     // A screen reader announces every change.
     if (content.textContent !== hints.textContent) hints.replaceChildren(...content.childNodes);
     // A warning below the window's edge would be missed. Nothing scrolls unless somebody is typing.
@@ -44,9 +54,6 @@ export function followDraft(hints, slug, signal) {
   schedule();
 }
 
-/** @param {string} text */
-const hasCitation = (text) => /\b[A-Z]-[1-9]/.test(text);
-
 /** @param {unknown} field */
 const isTextField = (field) => field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement;
 
@@ -62,59 +69,16 @@ function readClaim(form, field) {
 
 /**
  * @param {CheckedNumber[] | undefined} numbers
- * @param {() => unknown} findField
- * @param {boolean} isCited
+ * @param {boolean} isQuiet whether only warnings are shown, as below a status, a note or a section
  */
-function render(numbers, findField, isCited) {
+function render(numbers, isQuiet) {
   if (!numbers) return [create("p", { class: "meta" }, "The numbers could not be checked.")];
-  const list = /** @type {const} */ ([
-    ["found", "Found in the cited evidence: "],
-    ["computed", "Computed: "],
-    ["reported", "Reported by an agent, not verified: "],
-    ["unsearched", "Not searched: "],
-  ]).flatMap(([outcome, label]) => {
+  const lines = LABELS.filter(([outcome]) => !isQuiet || outcome === "reported").flatMap(([outcome, label]) => {
     const texts = new Set(numbers.filter((number) => getOutcome(number) === outcome).map(({ text }) => text));
     return texts.size > 0 ? [renderStatus(outcome, label, [...texts].join(" · "))] : [];
   });
-  list.push(...renderChoices(listNotFound(numbers, "unsearched"), findField));
-  const untraced = listNotFound(numbers, "untraced");
-  if (!isCited && untraced.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers cannot be looked up.")];
-  for (const number of untraced) {
-    list.push(renderStatus("untraced", `${number.text} could not be traced to the cited evidence. ${suggest(number)}`));
-    list.push(...renderChoices(numbers.filter(({ text }) => text === number.text), findField));
-  }
-  for (const number of listNotFound(numbers, "contradicted")) {
-    list.push(renderStatus("contradicted", create("b", {}, number.text), ` differs from the cited evidence. ${suggest(number)}`));
-  }
-  return list;
-}
-
-/**
- * The citations that would confirm these numbers, each once.
- * @param {CheckedNumber[]} numbers
- * @param {() => unknown} findField
- */
-function renderChoices(numbers, findField) {
-  const offers = numbers.flatMap((number) => (number.status === "not_found" && number.candidates) || []);
-  const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
-  return choices.length > 0 ? [create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, findField)))] : [];
-}
-
-/**
- * A button that adds a candidate's citation to the text.
- * @param {Offer} offer
- * @param {() => unknown} findField
- */
-function renderChoice({ origin, citation }, findField) {
-  const place = origin.line ? `${origin.evidence}:${origin.line}` : origin.evidence;
-  const button = create("button", { type: "button", class: "button" }, `Cite ${place} · ${describeValue(origin)}`);
-  button.addEventListener("click", () => {
-    const field = findField();
-    if (!isTextField(field)) return;
-    // Without brackets, the report would print the citation as a part of the sentence.
-    field.value = `${field.value.trimEnd()} (${citation})`;
-    field.dispatchEvent(new Event("input", { bubbles: true }));
-    field.focus();
-  });
-  return button;
+  const warnings = listNotFound(numbers, "contradicted").map((number) =>
+    renderStatus("contradicted", create("b", {}, number.text), ` differs from the cited evidence. ${describeContradiction(number)}`),
+  );
+  return [...lines, ...warnings];
 }

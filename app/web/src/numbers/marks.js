@@ -1,7 +1,7 @@
 // Underlines the numbers of a recorded claim.
 
 import { check } from "./check.js";
-import { OUTCOMES, create, explain, getOutcome, listNotFound, renderKey, renderStatus, suggest } from "./explain.js";
+import { OUTCOMES, create, describeContradiction, explain, getOutcome, listNotFound, renderKey, renderStatus } from "./explain.js";
 import { attachPopover } from "./popover.js";
 
 /** @import { CheckedNumber } from "./check.js" */
@@ -164,7 +164,7 @@ function renderNotice(numbers) {
   return /** @type {const} */ (["contradicted", "reported"]).flatMap((reason) => {
     const found = listNotFound(numbers, reason);
     if (found.length === 0) return [];
-    const detail = reason === "contradicted" && found.length === 1 ? `. ${suggest(found[0])}` : `: ${found.map(({ text }) => text).join(" · ")}`;
+    const detail = reason === "contradicted" && found.length === 1 ? `. ${describeContradiction(found[0])}` : `: ${found.map(({ text }) => text).join(" · ")}`;
     return [renderStatus(reason, OUTCOMES[reason].label + detail)];
   });
 }

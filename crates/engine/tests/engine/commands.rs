@@ -458,9 +458,10 @@ async fn a_slow_file_does_not_block_another_import() {
 async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
     let fixture = Fixture::new().await;
     let Fixture { engine, ledger, .. } = &fixture;
-    let evidence = fixture.paste("first-paste", "served in 87 ms\n").await;
-    let note =
-        Command::Note(NoteCommand::WriteImpact { text: format!("It took 4,321 ms ({evidence}).") });
+    let evidence = fixture.paste("first-paste", "host,errors\nweb-1,53\nweb-2,35\n").await;
+    let note = Command::Note(NoteCommand::WriteImpact {
+        text: format!("web-2 logged 53 errors ({evidence})."),
+    });
     engine
         .writer
         .execute(&fixture.ada.caller().unwrap(), ledger, &ids::command(), &note)
@@ -472,7 +473,7 @@ async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
     assert_eq!((late.unmatched.len(), late.unsearched.len()), (0, 1));
     let again = engine.calculations.find_number_points(ledger, &state, TIMEOUT).await.unwrap();
     assert_eq!(again.unsearched, []);
-    assert_eq!(again.unmatched.first().unwrap().numbers, ["4,321 ms"]);
+    assert_eq!(again.unmatched.first().unwrap().numbers, ["53"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -525,9 +526,8 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
     let origin = Fixture::new().await;
     origin.paste("paste-leaders", LEADERS).await;
     let Fixture { engine, ada, ledger, slug, .. } = &origin;
-    let export = async |from: &Engine| {
-        bundle(&*from.store, &*from.bodies, ledger, slug, false).await.unwrap()
-    };
+    let export =
+        async |from: &Engine| bundle(&*from.store, &*from.bodies, ledger, slug).await.unwrap();
     let exported = export(engine).await;
     let import_into =
         async |to: &Engine| import(&*to.store, &*to.bodies, &exported, slug, to.clock.now()).await;

@@ -51,8 +51,8 @@ fn mark_fields(event: Event) -> Event {
     pointers.iter().fold(event, |event, pointer| {
         let mut json = to_json(&event);
         if let Some(Value::String(text)) = json.pointer_mut(pointer) {
-            // An uncited number makes the text an open point as well.
-            text.insert_str(0, &format!("{MARKER} took 54 s. "));
+            // A relative time makes the text an open point as well.
+            text.insert_str(0, &format!("{MARKER} broke today. "));
         }
         serde_json::from_value(json).unwrap_or(event)
     })
@@ -78,7 +78,7 @@ fn only_the_internal_export_lists_open_points() {
     let mut fixture = Fixture::open();
     fixture.execute(
         &person("carla"),
-        Command::Note(NoteCommand::WriteParagraph { text: "kubectl restarted 12 pods.".into() }),
+        Command::Note(NoteCommand::WriteParagraph { text: "kubectl restarted it today.".into() }),
     );
     assert!(
         export(&fixture.state, Profile::Internal)

@@ -162,7 +162,7 @@ fn the_caution_on_an_action_is_about_its_finding() {
 #[test]
 fn each_place_has_one_open_point_and_an_item_is_quoted() {
     let mut fixture = investigate();
-    let text = "705 requests failed. 4 tenants noticed.".into();
+    let text = "705 requests failed today. 4 tenants noticed.".into();
     fixture.execute(&person("carla"), Command::Note(NoteCommand::WriteImpact { text }));
     let absent = |place, number: &str| UnmatchedNumbers { place, numbers: vec![number.into()] };
     let finding = Place::Thing(FindingId(1).into());
@@ -170,9 +170,9 @@ fn each_place_has_one_open_point_and_an_item_is_quoted() {
     assert_eq!(
         build(&fixture, &[Appendix::OpenPoints], &numbers).open_points[..2],
         [
-            "The impact has numbers that were not found in its evidence: 705; it states numbers without \
-             citing evidence.",
-            "Finding F-1 has numbers that were not found in its evidence: 9 s. “The disk is slow.”",
+            "The impact has numbers that differ from its evidence: 705; it says \"today\", which \
+             depends on when it is read.",
+            "Finding F-1 has numbers that differ from its evidence: 9 s. “The disk is slow.”",
         ]
     );
 }

@@ -1,13 +1,15 @@
 //! The texts of an incident whose numbers are checked, and the evidence that they cite.
 
-use ledger::id::{AnyId, EvidenceId};
+use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::model::command::ReportField;
 use ledger::model::event::{Cite, Part};
 use ledger::model::linked_runs::AnalysisRequest;
 use ledger::model::publication::Place;
 use ledger::model::state::{Answer, AuthoredText, State};
+use ledger::rules::drafts::describe_values;
 use ledger::rules::{backing_findings, explanations};
 use ledger::text::{citations, cited_lines};
+use service_types::analyses::Draft;
 use service_types::numbers::Claim;
 use std::collections::{BTreeSet, VecDeque};
 
@@ -19,6 +21,8 @@ pub struct Support {
     pub findings: Vec<Claim>,
     /// The pages that drafted those findings, if they had settings of their own.
     pub pages: Vec<AnalysisRequest>,
+    /// The sentence with the measured values of each action, which a drafted status quotes.
+    pub verdicts: Vec<Draft>,
 }
 
 impl Support {
@@ -48,6 +52,7 @@ impl Support {
                     support.findings.extend(list_claims_of(state, id).into_iter().next());
                     support.pages.extend(state.find_drafting_analysis(finding).cloned());
                 }
+                AnyId::ActionId(action) => support.verdicts.extend(draft_verdict(state, action)),
                 _ => {}
             }
             queue.extend(list_cited(state, id));
@@ -55,6 +60,12 @@ impl Support {
         support.findings.retain(|finding| finding.text != claim.text);
         support
     }
+}
+
+fn draft_verdict(state: &State, id: ActionId) -> Option<Draft> {
+    let action = state.actions.get(&id)?;
+    let (_, _, after) = action.measured.as_ref()?;
+    Some(Draft::new(describe_values(state, action)?, after.evidence, None))
 }
 
 /// The items that one item rests on, each with the line that is cited.

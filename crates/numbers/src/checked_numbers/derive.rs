@@ -25,7 +25,7 @@ use claims::unit::Dimension;
 use gaps::list_gaps;
 use ledger::id::EvidenceId;
 use operands::{Operand, Precision, list_operands, list_wholes};
-use service_types::numbers::{NumberStatus, Offer};
+use service_types::numbers::NumberStatus;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -125,7 +125,7 @@ fn unconfirmed_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Ar
             entry.verdict = if unconfirmed.is_reported {
                 NumberMatch::Reported(origin)
             } else {
-                NumberMatch::Ambiguous(vec![Offer::new(origin, None)])
+                NumberMatch::Ambiguous(vec![origin])
             };
         }
     }

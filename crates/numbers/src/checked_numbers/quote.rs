@@ -15,7 +15,7 @@ use crate::checked_numbers::describe_value;
 use claims::measurement::{Measurement, split_sentences};
 use regex::Regex;
 use service_types::analyses::Draft;
-use service_types::numbers::NumberStatus;
+use service_types::numbers::{NumberStatus, Origin};
 use std::ops::Range;
 use std::sync::LazyLock;
 
@@ -58,15 +58,12 @@ impl<'a> Quotes<'a> {
     pub fn find(text: &str, cited: &'a Cited) -> Self {
         let text = Skeleton::of(text);
         let mut quotes = Self { drafts: Vec::new(), findings: Vec::new() };
-        for index in &cited.indexes {
-            for draft in &index.drafts {
-                let passages = text.list_passages(&draft.text).into_iter();
-                quotes.drafts.extend(passages.map(|passage| DraftQuote {
-                    passage,
-                    draft,
-                    typed: index.typed,
-                }));
-            }
+        let of_results = (cited.indexes.iter())
+            .flat_map(|index| index.drafts.iter().map(move |draft| (draft, index.typed)));
+        let of_actions = cited.verdicts.iter().map(|draft| (draft, Typed::Nothing));
+        for (draft, typed) in of_results.chain(of_actions) {
+            let passages = text.list_passages(&draft.text).into_iter();
+            quotes.drafts.extend(passages.map(|passage| DraftQuote { passage, draft, typed }));
         }
         for finding in &cited.findings {
             let passages = text.list_passages(&finding.text).into_iter();
@@ -88,15 +85,9 @@ impl<'a> Quotes<'a> {
             .drafts
             .iter()
             .find(|quote| quote.passage.vouches_for(wanted, &is_misattributed))?;
-        let exact = wanted.quantity.magnitude;
-        let mut origin =
-            describe_value(wanted, draft.evidence, "Inquest's summary".to_owned(), exact);
-        origin.line = draft.row;
         Some(match typed {
-            Typed::All => NumberMatch::Reported(origin),
-            Typed::Nothing | Typed::Query => {
-                NumberMatch::Confirmed { status: NumberStatus::Found { origin }, exact }
-            }
+            Typed::All => NumberMatch::Reported(locate_in_draft(wanted, draft)),
+            Typed::Nothing | Typed::Query => confirm_by_draft(wanted, draft),
         })
     }
 
@@ -123,6 +114,17 @@ impl<'a> Quotes<'a> {
         };
         is_agreed.then(|| first.verdict.clone())
     }
+}
+
+fn locate_in_draft(wanted: &Measurement, draft: &Draft) -> Origin {
+    let how = "Inquest's summary".to_owned();
+    let origin = describe_value(wanted, draft.evidence, how, wanted.quantity.magnitude);
+    Origin { line: draft.row, ..origin }
+}
+
+pub(super) fn confirm_by_draft(wanted: &Measurement, draft: &Draft) -> NumberMatch {
+    let status = NumberStatus::Found { origin: locate_in_draft(wanted, draft) };
+    NumberMatch::Confirmed { status, exact: wanted.quantity.magnitude }
 }
 
 impl Passage {

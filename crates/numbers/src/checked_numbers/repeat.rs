@@ -11,7 +11,7 @@ use super::chance::Rivals;
 use super::{Check, Entry, NumberMatch};
 use crate::checked_numbers::describe_value;
 use claims::measurement::Measurement;
-use service_types::numbers::{NumberStatus, Offer};
+use service_types::numbers::NumberStatus;
 
 /// A number of a finding that the text could be repeating.
 struct Original<'a> {
@@ -49,7 +49,7 @@ pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<NumberMat
         NumberStatus::Found { origin } => origin.clone(),
         NumberStatus::NotFound { .. } => return None,
     };
-    Some(NumberMatch::Ambiguous(vec![Offer::new(origin, None)]))
+    Some(NumberMatch::Ambiguous(vec![origin]))
 }
 
 impl<'a> Original<'a> {

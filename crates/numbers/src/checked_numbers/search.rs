@@ -2,8 +2,9 @@
 //!
 //! Each value that rounds to the number is a candidate. `rater` gives it a relevance, from how well
 //! it fits the sentence, and a doubt. The best candidate confirms the number if it has no doubt,
-//! and if few values that are as relevant would have matched other numbers (`chance`). Otherwise
-//! the best few are offered. Without a candidate, the number is ambiguous if a value makes its
+//! and if few values that are as relevant would have matched other numbers (`chance`). So does a
+//! value that the author had before their eyes: in the headline, the legend or a cited row.
+//! Otherwise the number is ambiguous. Without a candidate, it is also ambiguous if a value makes its
 //! bound true or if a calculation gives it (`implied`), and else missing.
 //!
 //! For example, the pods `web-a` and `web-b` have a queue of 41 and 57 at 12:01.
@@ -25,23 +26,23 @@ use super::NumberMatch;
 use super::chance::Rivals;
 use super::index::{Index, Kind};
 use super::subject::list_mentions;
-use crate::calculation::Provenance;
 use analysis::framework::series_citations::Pin;
 use candidate::{Candidate, Doubt};
 use claims::measurement::Measurement;
 use claims::unit::Unit;
 use claims::wording::FALLS;
 use context::SearchContext;
+use evidence::display::format_rounded;
 use ledger::id::EvidenceId;
-use service_types::numbers::{Offer, Origin};
+use service_types::numbers::Origin;
 use std::cmp::Reverse;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// How many places are offered for an ambiguous number.
-const MAX_OFFERS: usize = 4;
-/// A number with fewer significant digits is somewhere in nearly every incident.
-const MIN_SPECIFIC_DIGITS: i32 = 3;
+/// How many places are kept for an ambiguous number.
+const MAX_CANDIDATES: usize = 4;
+/// A citation of more rows points at a table, where some row has nearly any short number.
+const MAX_CITED_ROWS: usize = 5;
 /// One or two zeros at the end of a series may be an interval that is still incomplete.
 const MIN_FINAL_ZEROS: usize = 3;
 /// The relative error that converting a unit in floating point may cause.
@@ -69,14 +70,16 @@ impl<'a> Search<'a> {
     }
 
     pub fn judge(&self) -> NumberMatch {
-        let mut matches = self.list_matches(&self.contexts);
+        let mut matches = self.list_matches();
         if let Some(best) = matches.first()
-            && self.is_convincing(best, &self.contexts)
+            && self.is_convincing(best)
         {
             return best.confirm(self.wanted, &matches);
         }
         let is_evident = |candidate: &&Candidate<'_>| {
-            self.was_shown(candidate) || self.is_fall_to_zero(candidate)
+            self.was_shown(candidate)
+                || self.is_in_cited_row(candidate)
+                || self.is_fall_to_zero(candidate)
         };
         if let Some(evident) = matches.iter().find(is_evident) {
             return evident.confirm(self.wanted, &matches);
@@ -85,19 +88,17 @@ impl<'a> Search<'a> {
             matches.extend(self.find_support_for_bound());
         }
         if !matches.is_empty() {
-            // None is convincing, so a value with the very digits of the text is offered first.
+            // None is convincing, so a value with the very digits of the text comes first.
             matches.sort_by_key(|place| !self.has_written_digits(place));
-            let offer =
-                |place: &Candidate<'a>| place.offer(self.wanted, self.is_distinct_if_cited(place));
-            return NumberMatch::Ambiguous(matches.iter().map(offer).collect());
+            let places = matches.iter().map(|place| place.to_origin(self.wanted));
+            return NumberMatch::Ambiguous(places.collect());
         }
         let implied = implied::list(self.wanted, &self.contexts);
         if implied.is_empty() {
             let nearest = contradiction::find(self.wanted, &self.contexts);
-            return NumberMatch::Missing { nearest, elsewhere: Vec::new() };
+            return NumberMatch::Missing { nearest };
         }
-        let offers = implied.into_iter().take(MAX_OFFERS).map(|origin| Offer::new(origin, None));
-        NumberMatch::Ambiguous(offers.collect())
+        NumberMatch::Ambiguous(implied.into_iter().take(MAX_CANDIDATES).collect())
     }
 
     /// Whether it matches without the tolerance of a bound, an approximation or trailing zeros.
@@ -108,7 +109,7 @@ impl<'a> Search<'a> {
 
     /// The place that fits best, however likely it is to be chance.
     pub fn locate(&self) -> Option<Origin> {
-        self.list_matches(&self.contexts).first().map(|best| best.to_origin(self.wanted))
+        self.list_matches().first().map(|best| best.to_origin(self.wanted))
     }
 
     /// Whether the evidence has the number only for another thing or time than the sentence names.
@@ -124,31 +125,9 @@ impl<'a> Search<'a> {
         has_other && !has_own
     }
 
-    /// The pieces of evidence that would each confirm the number, best first. Across a whole
-    /// incident a short number is always somewhere, so the sentence must also name it.
-    pub(crate) fn find_in_each(&self, limit: usize) -> Vec<Origin> {
-        let find = |context: &'_ SearchContext<'a>| {
-            let context = std::slice::from_ref(context);
-            let best = self.list_matches(context).into_iter().next()?;
-            let is_specific = best.own_words != 0
-                || self.wanted.count_significant_digits() >= MIN_SPECIFIC_DIGITS;
-            let is_quoted = best.statistic.is_none()
-                && best.column.kind.is_result()
-                && best.find_provenance() == Provenance::Read;
-            if is_specific && is_quoted && self.is_convincing(&best, context) {
-                Some(best)
-            } else {
-                None
-            }
-        };
-        let mut found: Vec<_> = self.contexts.iter().filter_map(find).collect();
-        found.sort_by_key(|best| Reverse(best.relevance));
-        found.iter().take(limit).map(|best| best.to_origin(self.wanted)).collect()
-    }
-
     /// The best few candidates: those with the least doubt, then those that were read from data,
     /// then the most relevant, then the closest.
-    fn list_matches(&self, contexts: &[SearchContext<'a>]) -> Vec<Candidate<'a>> {
+    fn list_matches(&self) -> Vec<Candidate<'a>> {
         let rank = |candidate: &Candidate<'_>| {
             let error = (candidate.converted().abs() - self.wanted.quantity.magnitude).abs();
             let is_typed = candidate.may_be_typed_in_sql();
@@ -164,9 +143,9 @@ impl<'a> Search<'a> {
                 None => best.push(candidate),
             }
             best.sort_by_key(rank);
-            best.truncate(MAX_OFFERS);
+            best.truncate(MAX_CANDIDATES);
         };
-        for context in contexts {
+        for context in &self.contexts {
             context.visit(&self.wanted.range, &mut |candidate| {
                 if candidate.doubt != Doubt::Contradicted {
                     keep(candidate);
@@ -176,17 +155,23 @@ impl<'a> Search<'a> {
         best
     }
 
-    /// Whether a match has no doubt, and few rivals among the values that are as relevant.
-    fn is_convincing(&self, best: &Candidate<'_>, contexts: &[SearchContext<'a>]) -> bool {
-        if best.doubt != Doubt::None {
-            return false;
-        }
-        let is_rival =
-            |other: &Candidate<'_>| other.doubt == Doubt::None && other.relevance >= best.relevance;
-        let mut rivals = Rivals::new(self.wanted, best.is_cited);
+    /// Whether a match has no doubt, and few rivals among the values that are as relevant. A sentence
+    /// that names a cell may also supply its unit.
+    fn is_convincing(&self, best: &Candidate<'_>) -> bool {
+        let is_named_cell =
+            best.column.kind == Kind::Cells && best.statistic.is_none() && best.own_words != 0;
+        let tolerated = if is_named_cell { Doubt::Unitless } else { Doubt::None };
+        best.doubt <= tolerated
+            && self.has_few_rivals(best.is_cited, |other| {
+                other.doubt <= best.doubt && other.relevance >= best.relevance
+            })
+    }
+
+    fn has_few_rivals(&self, is_cited: bool, is_rival: impl Fn(&Candidate<'_>) -> bool) -> bool {
+        let mut rivals = Rivals::new(self.wanted, is_cited);
         let range = rivals.range.clone();
-        for context in contexts {
-            context.visit_unrated(None, &range, &mut |value, rate| {
+        for context in &self.contexts {
+            context.visit_unrated(&range, &mut |value, rate| {
                 rivals.add_if(value.converted, || is_rival(&rate()));
             });
         }
@@ -194,15 +179,40 @@ impl<'a> Search<'a> {
     }
 
     /// Whether the author had this very value before their eyes, so that its match is no chance: in
-    /// Inquest's summary, or as a setting such as `ttl: 0s` in a line that they cite or name.
+    /// Inquest's summary or legend, or as a setting such as `ttl: 0s` in a line that they cite or
+    /// name.
     fn was_shown(&self, candidate: &Candidate<'_>) -> bool {
         let quantity = &self.wanted.quantity;
         let is_zero_setting = candidate.value.value == 0.0
             && candidate.column.kind == Kind::Text
             && candidate.column.unit == quantity.unit
             && (candidate.is_cited || (candidate.own_words != 0 && quantity.unit != Unit::PLAIN));
-        candidate.doubt == Doubt::None
-            && (is_zero_setting || (self.wanted.has_several_digits() && candidate.is_displayed()))
+        candidate.doubt <= Doubt::Unitless
+            && (is_zero_setting
+                || (self.wanted.has_several_digits()
+                    && (candidate.is_displayed() || self.is_read_from_legend(candidate))))
+    }
+
+    /// Whether the number has the digits that the legend shows. A legend counts like a cited line,
+    /// since that of very many series has nearly any short number.
+    fn is_read_from_legend(&self, candidate: &Candidate<'_>) -> bool {
+        candidate.is_in_legend()
+            && format_rounded(candidate.converted())
+                == format_rounded(self.wanted.quantity.magnitude)
+            && self.has_few_rivals(true, |other| other.is_in_legend())
+    }
+
+    /// Whether the text cites the row of this cell, and names no other column.
+    fn is_in_cited_row(&self, candidate: &Candidate<'_>) -> bool {
+        let is_cited_in = |context: &SearchContext<'_>| {
+            std::ptr::eq(context.index, candidate.index)
+                && context.lines.len() <= MAX_CITED_ROWS
+                && context.lines.contains(&candidate.value.line)
+                && !context.has_better_column(candidate.column)
+        };
+        candidate.column.kind == Kind::Cells
+            && candidate.doubt == Doubt::None
+            && self.contexts.iter().any(is_cited_in)
     }
 
     /// Whether the text says that something fell to 0, and its only evidence is one series that
@@ -230,18 +240,6 @@ impl<'a> Search<'a> {
             && is_only_series
             && column.highest > 0.0
             && zeros.count() >= MIN_FINAL_ZEROS
-    }
-
-    /// Whether a match would have few rivals among the values that a citation of it covers.
-    fn is_distinct_if_cited(&self, place: &Candidate<'_>) -> bool {
-        let mut rivals = Rivals::new(self.wanted, true);
-        let range = rivals.range.clone();
-        for context in &self.contexts {
-            context.visit_unrated(Some(place), &range, &mut |value, rate| {
-                rivals.add_if(value.converted, || place.has_same_citation(&rate()));
-            });
-        }
-        rivals.are_few()
     }
 
     /// A value that makes a bound true, however far from it.

@@ -7,6 +7,7 @@ mod meaning;
 mod misquotes;
 mod rates;
 mod records;
+mod shown;
 
 use crate::NOW;
 use evidence::query::{Query, QuerySpec};
@@ -16,7 +17,7 @@ use ledger::id::EvidenceId;
 use numbers::checked_numbers::{Check, Cited, Index};
 use proptest::prelude::*;
 use serde_json::json;
-use service_types::numbers::{CheckedNumber, NumberStatus, Origin};
+use service_types::numbers::{CheckedNumber, NumberStatus, Origin, Reason};
 use std::sync::Arc;
 
 fn index_file(id: EvidenceId, bytes: &[u8]) -> Arc<Index> {
@@ -125,7 +126,7 @@ fn a_value_matches_at_the_written_precision_in_any_unit() {
             assert_eq!(origin_of(text, &cited).map(|origin| origin.value), Some(value), "{text}");
         }
         for text in wrong {
-            assert_eq!(Check::new(text, &cited).unmatched().count(), 1, "{text}");
+            meaning::assert_outcomes(&cited, &[(text, "absent")]);
         }
     }
 }
@@ -133,7 +134,8 @@ fn a_value_matches_at_the_written_precision_in_any_unit() {
 #[test]
 fn the_start_of_a_range_shares_its_multiple_and_unit() {
     let cited = cite([index_series("wait_seconds", &[1_612_000.0, 1_850_000.0], &[0.02, 0.024])]);
-    assert_eq!(Check::new("From 1.6 to 1.85 million, or 20-24 ms.", &cited).unmatched().count(), 0);
+    let numbers = Check::new("From 1.6 to 1.85 million, or 20-24 ms.", &cited).into_traced();
+    assert!(numbers.iter().all(|number| number.reason != Some(Reason::Absent)), "{numbers:?}");
 }
 
 #[test]
@@ -158,16 +160,10 @@ fn a_sample_far_from_the_stated_time_is_not_a_match() {
 }
 
 #[test]
-fn an_untraced_number_gets_other_evidence_and_no_nearest_value() {
+fn an_untraced_number_has_no_nearest_value() {
     let cited = cite([index_series("wait_seconds", &[0.181, 1.5, 2.4], &[])]);
-    let mut check = Check::new("The wait was 1.81 s.", &cited);
-    check.search_elsewhere(&[index_file(EvidenceId(2), b"started\nwaited 1810 ms\n")]);
-    let NumberStatus::NotFound { nearest, elsewhere, .. } = check.into_numbers().remove(0).status
-    else {
-        panic!("1.81 s is not in the series");
-    };
-    assert_eq!(nearest, None);
-    assert_eq!((elsewhere[0].evidence, elsewhere[0].line), (EvidenceId(2), Some(2)));
+    let status = check("The wait was 1.81 s.", &cited).remove(0).status;
+    assert_eq!(status, NumberStatus::NotFound { nearest: None, unsearched: Vec::new() });
 }
 
 #[test]

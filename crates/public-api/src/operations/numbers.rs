@@ -4,14 +4,12 @@ use crate::context::{Context, Receipt, non_empty, to_strings};
 use ledger::id::{AnyId, EvidenceId};
 use numbers::checked_numbers::list_claims_of;
 use serde::Serialize;
-use service_types::numbers::{
-    CheckedNumber, Claim, NumberStatus, Offer, Origin, Reason, TracedNumber,
-};
+use service_types::numbers::{CheckedNumber, Claim, NumberStatus, Origin, Reason, TracedNumber};
 use services::CalculationService;
 use utoipa::ToSchema;
 
-const AMBIGUOUS_HINT: &str = "Ambiguous counts as not traced. To trace a number, add the right \
-                              candidate's `citation` in brackets, or cite a calculation's row.";
+const AMBIGUOUS_HINT: &str = "Ambiguous counts as not traced. To trace a number, name its series \
+                              and time, or cite its line or row.";
 
 /// A measurement in a text, checked against the evidence that the text cites.
 #[derive(Default, Serialize, ToSchema)]
@@ -40,7 +38,7 @@ pub(crate) struct Measurement {
     inputs: Option<Vec<String>>,
     /// What the cited evidence has instead.
     nearest: Option<EvidenceValue>,
-    /// Evidence that has the number but is not cited.
+    /// Always empty: only cited evidence is searched.
     elsewhere: Option<Vec<EvidenceValue>>,
     /// Cited evidence that could not be searched completely.
     unsearched: Option<Vec<String>>,
@@ -59,7 +57,7 @@ struct EvidenceValue {
     unit: Option<String>,
     /// In the unit of the text.
     text: String,
-    /// Add this to the text to choose a candidate.
+    /// Never set: a match may be chance.
     citation: Option<String>,
 }
 
@@ -154,7 +152,7 @@ pub(super) async fn check(context: &Context, claims: &[Claim]) -> Option<Vec<Mea
             if number.candidates.is_some() {
                 number.nearest = None;
             }
-            number.elsewhere.take_if(|places| places.is_empty());
+            number.elsewhere = None;
         }
     }
     Some(measurements)
@@ -177,13 +175,13 @@ impl From<TracedNumber> for Measurement {
                 inputs: ids(evidence),
                 ..base
             },
-            NumberStatus::NotFound { nearest, elsewhere, unsearched } => Self {
+            NumberStatus::NotFound { nearest, unsearched } => Self {
                 status: "not_found",
                 reason: reason.map(Reason::name),
                 nearest: nearest.map(EvidenceValue::from),
                 candidates: (!candidates.is_empty())
                     .then(|| candidates.into_iter().map(EvidenceValue::from).collect()),
-                elsewhere: Some(elsewhere.into_iter().map(EvidenceValue::from).collect()),
+                elsewhere: Some(Vec::new()),
                 unsearched: ids(unsearched),
                 ..base
             },
@@ -203,11 +201,5 @@ impl From<Origin> for EvidenceValue {
             text: origin.as_written,
             citation: None,
         }
-    }
-}
-
-impl From<Offer> for EvidenceValue {
-    fn from(Offer { origin, citation, .. }: Offer) -> Self {
-        Self { citation, ..origin.into() }
     }
 }

@@ -1,9 +1,9 @@
 //! Words the open points for the appendix, whose reader cannot open the items that they are about.
 //!
 //! The editor lists every point, so that each can be resolved. Here, an item has one line with the
-//! start of its text, and the follow-ups are counted. For example, two uncited numbers and an
-//! absent one make the line `The impact has numbers that were not found in its evidence: 705; it states
-//! numbers without citing evidence.`
+//! start of its text, and the follow-ups are counted. For example, a wrong number and a
+//! relative time make the line `The impact has numbers that differ from its evidence: 705; it says
+//! "today", which depends on when it is read.`
 
 use super::{Lint, WordingFault, list_gaps, name_place};
 use crate::references::summarize_item;
@@ -17,7 +17,6 @@ use ledger::text::{escape_markdown, one_line};
 
 /// Enough to recognize an item, on one printed line with its point.
 const MAX_EXCERPT_CHARS: usize = 70;
-const UNCITED: &str = "states numbers without citing evidence";
 
 /// Plain text: first the sections, then the items in the order of their IDs.
 pub(crate) fn list_open_points(
@@ -28,10 +27,7 @@ pub(crate) fn list_open_points(
     let mut points = Points::default();
     for point in &numbers.unmatched {
         let numbers = point.numbers.join(", ");
-        points.add(
-            point.place,
-            format!("has numbers that were not found in its evidence: {numbers}"),
-        );
+        points.add(point.place, format!("has numbers that differ from its evidence: {numbers}"));
     }
     for point in &numbers.reported {
         points.add(point.place, "has numbers that are reported, not verified".to_owned());
@@ -73,17 +69,12 @@ impl Points {
 
 fn find_place(lint: &Lint) -> Option<Place> {
     match lint {
-        Lint::UncitedNumber { place, .. }
-        | Lint::RelativeTime { place, .. }
-        | Lint::TextRestsOnFallen(place) => Some(*place),
+        Lint::RelativeTime { place, .. } | Lint::TextRestsOnFallen(place) => Some(*place),
         _ => lint.target().map(Place::Thing),
     }
 }
 
 fn describe_fault(lint: &Lint, place: Place) -> String {
-    if matches!(lint, Lint::UncitedNumber { .. }) {
-        return UNCITED.to_owned();
-    }
     // Every message starts with its place.
     let message = lint.message();
     let fault = message.trim_start_matches(&name_place(place)).trim_start();
@@ -96,11 +87,7 @@ fn describe_fault(lint: &Lint, place: Place) -> String {
 
 fn write_section_line(section: &CheckedSection) -> String {
     let mut faults = section.describe_numbers();
-    if section.wording.iter().any(WordingFault::is_about_number) {
-        faults.push(UNCITED.to_owned());
-    }
-    let others = section.wording.iter().filter(|fault| !fault.is_about_number());
-    faults.extend(others.map(WordingFault::describe));
+    faults.extend(section.wording.iter().map(WordingFault::describe));
     format!("{} {}.", section.label, faults.join("; it "))
 }
 

@@ -41,7 +41,7 @@ impl CheckedSection {
             }
             (!texts.is_empty()).then(|| format!("has numbers that {fault}: {}", texts.join("; ")))
         };
-        let absent = describe(Doubt::Absent, "were not found in its evidence");
+        let absent = describe(Doubt::Absent, "differ from its evidence");
         absent.into_iter().chain(describe(Doubt::Reported, "are reported, not verified")).collect()
     }
 }
@@ -61,7 +61,7 @@ impl NumberPoints {
         if let Some(numbers) = &mut numbers {
             numbers.retain(|number| !is_footnote(number));
         }
-        let wording = check_typed_section(state, section);
+        let wording = check_typed_section(section);
         if wording.is_empty() && numbers.as_ref().is_some_and(Vec::is_empty) {
             return;
         }

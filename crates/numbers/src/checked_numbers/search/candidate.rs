@@ -4,16 +4,17 @@ use super::statistics::Statistic;
 use crate::calculation::Provenance;
 use crate::checked_numbers::NumberMatch;
 use crate::checked_numbers::index::{Column, Index, Kind, Value, WordMask, join};
-use analysis::framework::series_citations::split_name;
 use claims::measurement::{Measurement, extract};
 use claims::unit::Dimension;
 use evidence::display::format_rounded;
-use service_types::numbers::{NumberStatus, Offer, Origin};
+use service_types::numbers::{NumberStatus, Origin};
 
 /// Why a value does not confirm a number, even if it matches. Later variants weigh more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Doubt {
     None,
+    /// It has the digits of the number, but only the sentence gives them a unit.
+    Unitless,
     /// It may be a different quantity. Citing it would settle that.
     Uncited,
     /// It may not be the peak or mean that the sentence calls it, or it is a sample of another time.
@@ -82,6 +83,13 @@ impl Candidate<'_> {
                     value * self.column.unit.factor_to(number.quantity.unit).unwrap_or(1.0),
                 )
             })
+    }
+
+    /// Whether it is the maximum of its series, which the chart's legend shows.
+    pub(crate) fn is_in_legend(&self) -> bool {
+        self.column.kind == Kind::Samples
+            && self.statistic.is_none()
+            && self.value.value == self.column.highest
     }
 
     /// Whether both are the same statistic of the same series, or of the same cell or line.
@@ -173,7 +181,7 @@ impl Candidate<'_> {
         let origin = self.to_shared_origin(wanted, matches);
         match self.find_provenance() {
             Provenance::Typed => return NumberMatch::Reported(origin),
-            Provenance::Mixed => return NumberMatch::Ambiguous(vec![Offer::new(origin, None)]),
+            Provenance::Mixed => return NumberMatch::Ambiguous(vec![origin]),
             Provenance::Read => {}
         }
         let status = match self.describe_operation(wanted) {
@@ -184,53 +192,5 @@ impl Candidate<'_> {
             },
         };
         NumberMatch::Confirmed { status, exact: self.converted().abs() }
-    }
-
-    /// Whether a citation of this value would also cover `other`.
-    pub(crate) fn has_same_citation(&self, other: &Candidate<'_>) -> bool {
-        match self.value.line {
-            0 => self.has_same_source(other) && self.value.at == other.value.at,
-            line => self.index.evidence == other.index.evidence && line == other.value.line,
-        }
-    }
-
-    /// Suggests a citation only if adding it would confirm the number. `is_distinct` says that few
-    /// other values share that citation.
-    pub fn offer(&self, wanted: &Measurement, is_distinct: bool) -> Offer {
-        let helps = is_distinct
-            && self.doubt <= Doubt::Uncited
-            && !self.is_cited
-            && wanted.matches(self.converted());
-        let citation = if helps { self.cite() } else { None };
-        Offer::new(self.to_origin(wanted), citation)
-    }
-
-    /// The shortest citation of this value: its line, or else its series or row, and its time.
-    fn cite(&self) -> Option<String> {
-        let evidence = self.index.evidence;
-        if self.value.line > 0 {
-            return Some(format!("{evidence}:{}", self.value.line));
-        }
-        let name = self.name();
-        let parts: Vec<&str> =
-            split_name(&name).filter(|part| !self.is_label_of_all_series(part)).collect();
-        let mut place = String::new();
-        if !parts.is_empty() {
-            place += &format!(" `{}`", parts.join(", "));
-        }
-        if let Some(at) = self.value.at {
-            place += &format!(" at {}", at.clock());
-        }
-        if place.is_empty() { None } else { Some(format!("{evidence}{place}")) }
-    }
-
-    /// Whether this value is a sample, and every series has the label. Such a label tells no series
-    /// apart, so the citation of a sample leaves it out.
-    fn is_label_of_all_series(&self, label: &str) -> bool {
-        let Index { columns, names, .. } = self.index;
-        let has_label =
-            |series: &Column| split_name(names.text(series.name)).any(|own| own == label);
-        let mut all_series = columns.iter().filter(|column| column.kind == Kind::Samples);
-        self.column.kind == Kind::Samples && self.value.at.is_some() && all_series.all(has_label)
     }
 }

@@ -232,23 +232,20 @@ impl<'a> SearchContext<'a> {
 
     /// Visits the values and statistics whose magnitude, in the measurement's unit, is in `range`.
     pub fn visit(&self, range: &Range<f64>, visit: &mut dyn FnMut(Candidate<'a>)) {
-        self.visit_unrated(None, range, &mut |_, rate| visit(rate()));
+        self.visit_unrated(range, &mut |_, rate| visit(rate()));
     }
 
     /// Like [`Self::visit`], but gives each converted value with a function that rates it, which is
-    /// the slow part. With a `place`, it skips the values of other lines, or else of other columns.
+    /// the slow part.
     pub(crate) fn visit_unrated(
         &self,
-        place: Option<&Candidate<'_>>,
         range: &Range<f64>,
         visit: &mut impl FnMut(Unrated<'a>, &dyn Fn() -> Candidate<'a>),
     ) {
         let columns = &self.index.columns;
         let convert = || columns.iter().map(|column| Conversion::find(self, column)).collect();
         for (column, conversion) in columns.iter().zip(self.conversions.get_or_init(convert)) {
-            let is_other_column = place
-                .is_some_and(|place| place.value.line == 0 && !std::ptr::eq(place.column, column));
-            if is_other_column || conversion.factors.is_empty() || !self.may_state(column.kind) {
+            if conversion.factors.is_empty() || !self.may_state(column.kind) {
                 continue;
             }
             let rater = LazyCell::new(|| Rater::new(self, column, conversion));
@@ -262,11 +259,7 @@ impl<'a> SearchContext<'a> {
                     converted: value * factor,
                 };
                 if column.lowest * factor < range.end && column.highest * factor >= range.start {
-                    let values = column.values.iter().filter(|value| {
-                        is_in_range(value.value)
-                            && place.is_none_or(|place| place.value.line == value.line)
-                    });
-                    for value in values {
+                    for value in column.values.iter().filter(|value| is_in_range(value.value)) {
                         let unrated = describe(value.value, Some(value));
                         visit(unrated, &|| rater.rate_value(*value, factor));
                     }

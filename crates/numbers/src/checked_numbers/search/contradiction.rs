@@ -117,7 +117,7 @@ fn is_whole(candidate: &Candidate<'_>) -> bool {
 fn find_meant<'s, 'a>(contexts: &'s [SearchContext<'a>]) -> Option<BestFit<'s, 'a>> {
     let mut best: Option<BestFit<'s, 'a>> = None;
     for context in contexts {
-        context.visit_unrated(None, &(0.0..f64::INFINITY), &mut |value, rate| {
+        context.visit_unrated(&(0.0..f64::INFINITY), &mut |value, rate| {
             if !has_known_unit(context.wanted, &value)
                 || best.as_ref().is_some_and(|meant| !meant.may_change_with(context, &value))
             {

@@ -5,7 +5,7 @@
 //!
 //! For example, `95 ms` is compared with `wait_seconds` times 1,000. With `latency`, the factors
 //! are 1,000, 1 and 10⁻⁶, for seconds, milliseconds and nanoseconds. `queue` gets the same factors,
-//! but its name suggests no time, so a match there needs a citation.
+//! but its name suggests no time, so a match there must be a named row, a shown value or a cited one.
 
 use super::CONVERSION_ERROR;
 use super::context::SearchContext;
@@ -27,6 +27,8 @@ pub(super) struct Conversion {
     pub is_guess: bool,
     /// Whether the unit is stated, or a name suggests it.
     pub is_likely: bool,
+    /// Whether nothing says what the values measure, so that only the sentence can.
+    pub is_unitless: bool,
 }
 
 impl Conversion {
@@ -58,9 +60,14 @@ impl Conversion {
         // After `/ 1024`, nothing says whether a size is in KiB or MiB.
         let is_scale_lost =
             || matches!(dimension, Dimension::Time | Dimension::Size) && is_rescaled();
-        let is_likely = !is_guess
-            || (names.iter().any(|name| dimension.is_suggested_by(name)) && !is_scale_lost());
-        Self { factors, is_guess, is_likely }
+        let is_suggested = is_guess && names.iter().any(|name| dimension.is_suggested_by(name));
+        let is_likely = !is_guess || (is_suggested && !is_scale_lost());
+        // A multiple compares two values, so it is not the unit of one.
+        let is_unitless = is_guess
+            && !is_suggested
+            && column.unit == Unit::PLAIN
+            && dimension != Dimension::Factor;
+        Self { factors, is_guess, is_likely, is_unitless }
     }
 }
 

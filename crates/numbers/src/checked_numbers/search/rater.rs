@@ -166,7 +166,12 @@ impl<'s, 'a> Rater<'s, 'a> {
             Doubt::None
         } else if is_exact && (row.is_ruled_out || self.has_wrong_unit()) {
             Doubt::Contradicted
-        } else if is_unrelated || row.is_about_other || (self.has_cited_row && value.line > 0) {
+        } else if row.is_other_named || row.is_about_other || (self.has_cited_row && value.line > 0)
+        {
+            Doubt::Uncited
+        } else if self.conversion.is_unitless && factor == 1.0 {
+            Doubt::Unitless
+        } else if is_unrelated {
             Doubt::Uncited
         } else {
             Doubt::None

@@ -258,7 +258,7 @@ fn a_long_list_is_not_one_number() {
 }
 
 #[test]
-fn choosing_a_candidate_confirms_an_ambiguous_number() {
+fn citing_its_place_confirms_an_ambiguous_number() {
     let values: Vec<f64> = (10..99).map(f64::from).collect();
     let log: String = (10..99).map(|ms| format!("served in {ms} ms\n")).collect();
     let rows = (10..99).map(|ms| json!({"key": format!("host{ms}"), "doc_count": ms}));
@@ -285,14 +285,8 @@ fn choosing_a_candidate_confirms_an_ambiguous_number() {
         let (mut cited, text) = (cite([index]), format!("It was {number}."));
         let [traced] = &trace(&text, &cited)[..] else { unreachable!("{text} has one number") };
         assert_eq!(traced.reason, Some(Reason::Ambiguous), "{citation}");
-        assert_eq!(traced.candidates[0].citation.as_deref(), Some(citation));
-        assert_eq!(Check::new(&text, &cited).unmatched().count(), 0);
-        cited.lines = traced.candidates[0]
-            .origin
-            .line
-            .map(|line| (EvidenceId(1), line))
-            .into_iter()
-            .collect();
+        cited.lines =
+            traced.candidates[0].line.map(|line| (EvidenceId(1), line)).into_iter().collect();
         assert_outcomes(&cited, &[(&format!("{text} {citation}"), "found")]);
     }
 }
@@ -317,7 +311,6 @@ fn a_proposed_setting_is_not_a_claim() {
 fn a_number_that_may_be_in_unread_evidence_is_not_called_wrong() {
     let cited = Cited { unreadable: vec![EvidenceId(2)], ..cite_text("waiting=12\n") };
     assert_outcomes(&cited, &[("12 wait, for 4,321 ms.", "found unsearched")]);
-    assert_eq!(Check::new("It took 4,321 ms.", &cited).unmatched().count(), 0);
 }
 
 #[test]

@@ -24,9 +24,6 @@ const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 const MAX_INDEX_BYTES: usize = 32 * 1024 * 1024;
 /// The limit on the evidence that is read to build the indexes for one text.
 const MAX_CITED_BYTES: u64 = 256 * 1024 * 1024;
-/// How much uncited evidence is searched for a number, newest first.
-const MAX_OTHER_BYTES: u64 = 8 * 1024 * 1024;
-const MAX_OTHERS: usize = 200;
 
 /// What the indexes depend on, besides the body of one piece of evidence.
 #[derive(PartialEq, Eq, Hash)]
@@ -146,12 +143,6 @@ impl Checker<'_> {
         Ok(index.with_statements(&statements))
     }
 
-    /// The indexes of the evidence that could be cited instead.
-    pub(super) async fn load_others(self, cited: &[EvidenceId]) -> Vec<Arc<Index>> {
-        let (indexes, _) = self.load_indexes(&list_uncited(self.state, cited)).await;
-        indexes
-    }
-
     async fn index_response(self, id: EvidenceId) -> Result<Index, ApiError> {
         let Self { service, ledger, state, .. } = self;
         let Parsable { record, blob } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
@@ -182,25 +173,6 @@ impl Checker<'_> {
         })
         .await
     }
-}
-
-/// The newest other evidence that is not retracted, as much as fits [`MAX_OTHER_BYTES`].
-fn list_uncited(state: &State, cited: &[EvidenceId]) -> Vec<EvidenceId> {
-    let is_candidate = |id: &EvidenceId| {
-        let is_retracted = state.is_retracted(*id);
-        !cited.contains(id) && !is_retracted && state.is_listed(*id)
-    };
-    let mut uncited = Vec::new();
-    let mut bytes_left = MAX_OTHER_BYTES;
-    for id in state.evidence.keys().rev().copied().filter(is_candidate).take(MAX_OTHERS) {
-        if let Some(blob) = state.find_blob(id)
-            && blob.size_bytes <= bytes_left
-        {
-            bytes_left -= blob.size_bytes;
-            uncited.push(id);
-        }
-    }
-    uncited
 }
 
 /// The evidence, and what it was calculated from at any depth, oldest first.

@@ -12,7 +12,7 @@ use ledger::text::citations;
 use numbers::checked_numbers::{Support, has_measurements, list_claims};
 use report::{Doubt, DoubtfulNumber, NumberPoints};
 use service_types::error::ApiError;
-use service_types::numbers::{Claim, NumberStatus, Reason, TracedNumber};
+use service_types::numbers::{Claim, Reason, TracedNumber};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use tokio::time::Instant;
 
@@ -135,20 +135,12 @@ fn hash_evidence(state: &State) -> DefaultHasher {
     hasher
 }
 
-/// A number that is merely not traced is an open point, but gets no mark. A match that could be
-/// chance is no match. Neither is a point while the number may be in unsearched evidence.
+/// A number that is merely not traced may well be right, so it is no open point.
 fn find_doubt(traced: &TracedNumber) -> Option<DoubtfulNumber> {
-    let is_searched = matches!(
-        &traced.number.status,
-        NumberStatus::NotFound { unsearched, .. } if unsearched.is_empty()
-    );
     let doubt = match traced.reason? {
-        Reason::Absent => Doubt::Absent,
-        Reason::Ambiguous if is_searched => Doubt::Absent,
+        Reason::Absent if traced.is_contradicted() => Doubt::Absent,
         Reason::Reported => Doubt::Reported,
         _ => return None,
     };
-    let mut number = DoubtfulNumber::new(&traced.number.text, traced.number.offset, doubt);
-    number.is_marked = doubt == Doubt::Reported || traced.is_contradicted();
-    Some(number)
+    Some(DoubtfulNumber::new(&traced.number.text, traced.number.offset, doubt))
 }
