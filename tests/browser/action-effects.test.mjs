@@ -143,6 +143,8 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   const [status] = await readStatuses();
   // The counter grows by about 10 a second during the outage, and not at all after it.
   assert.match(status, /^Done: Rolled back \(M-1, A-1\)\. Recovered \(metric chosen afterwards\)\. .* fell from (9|10)\b.* to 0\b/);
+  const [numbers] = await server.ada.send("check-numbers", { slug, "claims[0][text]": status });
+  assert.deepEqual([...new Set(numbers.map((number) => number.status))], ["found"]);
   await page.locator(".sidebar").getByRole("link", { name: "Search" }).click();
   await page.getByRole("dialog").getByRole("link", { name: "Thread dumps" }).waitFor();
   await context.close();
