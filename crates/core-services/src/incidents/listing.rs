@@ -16,6 +16,7 @@ use ledger::id::{ActorId, AnyId, LedgerId};
 use ledger::model::actor::Names;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
+use ledger::rules::length::{Length, measure_impact};
 use ledger::rules::scope::RuleChoice;
 use ledger::rules::stale::check_live_summary;
 use ledger::rules::state_since;
@@ -32,7 +33,6 @@ use store::bundle::is_being_imported;
 use store::{LedgerKind, LedgerRow};
 use tokio::sync::OnceCell;
 use views::chip::{Chips, chip};
-use views::duration::{StatedDuration, find_duration};
 use views::follow_up::is_overdue;
 use views::incident_row::{IncidentRow, incident_row};
 
@@ -76,7 +76,7 @@ pub struct Summary {
     #[serde(default)]
     pub is_drill: bool,
     #[serde(default)]
-    duration: Option<StatedDuration>,
+    impact_length: Option<String>,
     #[serde(default)]
     pub(crate) withdrawn_causes: Vec<WithdrawnPeriod>,
     #[serde(default)]
@@ -107,7 +107,7 @@ impl Summary {
             status_warning: check_live_summary(state).status,
             rule_choice: state.find_rule_choice().filter(|_| !state.is_drill()).map(Box::new),
             is_drill: state.is_drill(),
-            duration: find_duration(state),
+            impact_length: measure_impact(state).map(Length::format),
             withdrawn_causes: list_withdrawn_periods(state),
             report_texts: list_report_texts(state),
             due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
@@ -126,7 +126,7 @@ impl Summary {
         IncidentRemarks {
             status_at: self.status_at,
             overdue_follow_ups: self.count_overdue(now),
-            duration: self.duration.clone(),
+            impact_length: self.impact_length.clone(),
         }
     }
 
