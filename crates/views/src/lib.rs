@@ -14,7 +14,6 @@ pub mod claim_context;
 pub mod context;
 pub mod contradiction;
 pub mod discussion;
-pub mod duration;
 pub mod evidence;
 pub mod finding;
 pub mod finding_uses;
