@@ -21,13 +21,13 @@ use ledger::model::authoring::SectionKey;
 use ledger::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use ledger::model::state::{AuthoredText, Finding, Incident, State};
 use ledger::rules::drafts::{quote_given_cause, quote_impact_findings};
-use ledger::rules::impact::has_held;
+use ledger::rules::impact::{END_LABEL, has_held};
 use ledger::rules::stale::check_summary;
 use ledger::rules::steps::StepRole;
 use ledger::rules::summary::remove_repeated_rows;
 use ledger::rules::{
-    find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, root_cause,
-    state_since,
+    Impact, ImpactTime, find_past_end, find_relapse, list_fixes, list_impact_periods,
+    milestone_times, root_cause, state_since,
 };
 use ledger::text::{Prose, escape_markdown};
 use std::collections::BTreeSet;
@@ -62,16 +62,21 @@ pub(super) fn build_page_one(
     ]
 }
 
-/// Severity, status and onset, for the handover brief.
+/// Severity, status and the times of the impact, for the handover brief.
 pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, String)> {
-    let [onset, ..] = milestone_times(state);
-    let (label, at) = onset.at.map_or(("Opened", incident.opened.at), |at| ("Impact began", at));
-    let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
-    vec![
+    let describe = |label: &str, time: ImpactTime| {
+        let basis = time.basis.explain().map(|text| format!(" ({text})")).unwrap_or_default();
+        (label.to_owned(), time.occurred.full() + &basis)
+    };
+    let Impact { start, end, .. } = Impact::of(state);
+    let opened = Occurred::point(incident.opened.at, Precision::Minute);
+    let mut facts = vec![
         (SEVERITY.to_owned(), format_severity(incident.severity)),
         (STATUS.to_owned(), status_label(incident).to_owned()),
-        (label.to_owned(), Occurred::point(at, Precision::Minute).full() + &basis),
-    ]
+        start.map_or(("Opened".to_owned(), opened.full()), |start| describe("Impact began", start)),
+    ];
+    facts.extend(end.map(|end| describe(END_LABEL, end)));
+    facts
 }
 
 /// With the day, unless that is the report's date.

@@ -175,7 +175,7 @@ impl<'a> StepWriter<'a> {
             described.role.clone_from(&row.label);
             let time = find_step_time(state, step);
             described.time =
-                time.map(|at| format.format(TimeFormat::to_occurred(at))).unwrap_or_default();
+                time.map(|at| format.format(TimeFormat::date_step(state, at))).unwrap_or_default();
             let at = match step.role {
                 StepRole::Trigger => None,
                 StepRole::Impact => time.or(Some(Micros(i64::MAX))),
