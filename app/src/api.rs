@@ -25,6 +25,7 @@ pub(crate) mod explore;
 pub(crate) mod figures;
 pub mod files;
 pub mod hypotheses;
+pub(crate) mod impact;
 pub mod incident;
 pub(crate) mod interpretation;
 pub(crate) mod kafka_readings;

@@ -12,6 +12,7 @@ mod folded;
 pub(crate) mod frame;
 pub(crate) mod header;
 pub(crate) mod history;
+mod impact;
 pub(crate) mod inbox;
 mod loading;
 pub(crate) mod navigation;

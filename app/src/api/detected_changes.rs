@@ -2,18 +2,20 @@
 
 use super::codec::Text;
 use crate::markup::changes::change_lines::name_event;
-use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug, StreamKey};
+use ledger::model::event::{Occurred, Precision};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
-use service_types::changes::{Event, Scan};
+use service_types::changes::{Event, EventKind, Scan};
 use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use super::codec::from_json;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
+#[cfg(feature = "ssr")]
+use evidence::time::Micros;
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
@@ -37,7 +39,7 @@ pub struct DetectedChange {
     pub title: String,
     /// Markdown.
     pub text: String,
-    pub at: Micros,
+    pub occurred: Occurred,
     pub stream: StreamKey,
     pub evidence: EvidenceId,
     /// Such as `E-4:17`. An entry that cites this row stays linked to the change, however it is worded.
@@ -51,12 +53,20 @@ impl DetectedChange {
             key: change.to_key(),
             title: change.title.clone(),
             text: name_event(change),
-            at: change.at,
+            occurred: date_change(change),
             stream: scan.stream.clone(),
             evidence: change.evidence?,
             citation: change.cite()?,
         })
     }
+}
+
+/// The time of its entry. An alert gets no second bound, which would read as its end.
+pub(super) fn date_change(change: &Event) -> Occurred {
+    if change.kind == EventKind::Alert && change.uncertainty_secs > 0 {
+        return Occurred::point(change.at, Precision::About);
+    }
+    Occurred::first_seen(change.at, change.uncertainty_secs)
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,7 +83,7 @@ impl DetectedChanges {
     fn keep_most_relevant(mut changes: Vec<DetectedChange>) -> Self {
         let omitted = changes.len().saturating_sub(MAX_OFFERED);
         changes.truncate(MAX_OFFERED);
-        changes.sort_by_key(|change| change.at);
+        changes.sort_by_key(|change| change.occurred.at);
         Self { changes, omitted }
     }
 }
@@ -138,7 +148,7 @@ fn is_offered(state: &State, times: &Bounds, change: &Event, scan: &Scan) -> boo
 #[cfg(test)]
 #[cfg(feature = "ssr")]
 mod tests {
-    use super::{DetectedChange, DetectedChanges, Micros, StreamKey};
+    use super::{DetectedChange, DetectedChanges, Micros, Occurred, StreamKey};
 
     #[test]
     fn the_least_relevant_changes_are_counted_instead_of_offered() {
@@ -146,7 +156,7 @@ mod tests {
             key: secs.to_string(),
             title: String::new(),
             text: String::new(),
-            at: Micros::from_secs(secs),
+            occurred: Occurred::first_seen(Micros::from_secs(secs), 0),
             stream: StreamKey("metrics".to_owned()),
             evidence: "E-1".parse().unwrap(),
             citation: "E-1:1".to_owned(),

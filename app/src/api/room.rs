@@ -16,7 +16,7 @@ use {
     crate::markup::changes::change_lines::name_event,
     crate::markup::overview::axis::{Series, find_change, read_sources},
     crate::markup::overview::room::draw_room,
-    ledger::model::event::{EntryType, Precision},
+    ledger::model::event::EntryType,
     ledger::model::state::State,
     services::Services,
     services::caller::Session,
@@ -127,16 +127,16 @@ pub async fn record_change(
         return Err(invalid("add the change", why));
     };
     let stream = found.evidence.and_then(|id| state.evidence.get(&id)).map(|scan| &scan.stream);
-    let precision = if found.uncertainty_secs > 0 { Precision::About } else { Precision::Second };
+    let occurred = super::detected_changes::date_change(found);
     super::timeline::save_entry(
         slug,
         command_id,
         None,
         name_event(found),
         String::new(),
-        found.at.rfc3339(),
-        String::new(),
-        Some(precision),
+        occurred.at.rfc3339(),
+        occurred.until.map(Micros::rfc3339).unwrap_or_default(),
+        Some(occurred.precision),
         Some(EntryType::Change),
         None,
         stream.map(ToString::to_string).unwrap_or_default(),

@@ -5,9 +5,9 @@ use super::clock::ZoneForm;
 use super::history::ExactTime;
 use super::inbox::inbox_dialog;
 use super::palette::Palette;
-use super::resolution;
 use super::shortcuts::ShortcutList;
 use super::watch::WatchForm;
+use super::{impact, resolution};
 use crate::api::incident::EditIncident;
 use crate::api::write::{ChangeSeverity, ChangeState, CloseIncident, ReopenIncident, SetUpdateDue};
 use crate::live::Live;
@@ -20,7 +20,8 @@ use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::model::command::CommandResult;
 use ledger::model::state::State;
-use ledger::rules::milestone_times;
+use ledger::rules::impact::END_LABEL;
+use ledger::rules::{Impact, ImpactTime, milestone_times};
 use leptos::prelude::*;
 use views::chip::Chips;
 use views::header::Header;
@@ -42,7 +43,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
             let evidence = request.parse("item")?;
             Dialog::new("Watch query", view! { <WatchForm evidence/> })
         }
-        "incident-details" => details(page.header.get_untracked()),
+        "incident-details" => details(page.header.get_untracked(), request.state),
         "edit-incident" => edit(page.header.get_untracked(), request.state),
         "change-status" => {
             let state = request.param("state")?;
@@ -68,6 +69,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
                 fields.into_any(),
             )
         }
+        "impact" => impact::edit(request.state),
         "resolve" => resolution::resolve(request),
         "name-fixes" => resolution::name_fixes(request.state),
         "update-due" => schedule_update(page.header.read_untracked().update_due),
@@ -121,12 +123,16 @@ fn edit(header: Header, state: &State) -> Dialog {
     form("Edit incident", "Save", Submission::to::<EditIncident>(), fields.into_any())
 }
 
-fn details(header: Header) -> Dialog {
+fn details(header: Header, state: &State) -> Dialog {
     let fact = |name: &str, at: Micros, note: &str| {
         (name.to_owned(), format!("{} UTC {note}", at.short()))
     };
-    let mut facts: Vec<_> =
-        header.onset.map(|at| fact("Impact began", at, "")).into_iter().collect();
+    let Impact { start, end, .. } = Impact::of(state);
+    let describe = |name: &str, time: Option<ImpactTime>| {
+        time.map(|time| (name.to_owned(), format!("{} UTC", time.occurred.short())))
+    };
+    let impact = [describe("Impact began", start), describe(END_LABEL, end)];
+    let mut facts: Vec<_> = impact.into_iter().flatten().collect();
     facts.push(fact("Opened", header.opened.at, ""));
     facts.push(fact("Status changed", header.state_since, ""));
     facts.extend(header.closed.iter().map(|(by, why)| fact("Closed", by.at, why)));

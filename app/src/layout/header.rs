@@ -21,6 +21,7 @@ use crate::ui::status::{Tone, badge, notice, status};
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
 use ledger::model::event::IncidentState;
+use ledger::rules::length::format_gap;
 use leptos::prelude::*;
 use views::header::Header;
 
@@ -140,8 +141,8 @@ fn badge_menu(label: &str, class: &'static str, text: String, items: Vec<MenuIte
 }
 
 pub(crate) fn label_duration(header: &Header, navigation: &Navigation) -> String {
-    let label = match (&navigation.duration, header.state) {
-        (Some(duration), _) => &duration.label,
+    let label = match (&navigation.impact_length, header.state) {
+        (Some(_), _) => "Impact lasted",
         (None, IncidentState::Mitigated) => "Until mitigated",
         (None, IncidentState::Resolved) => "Until resolved",
         (None, IncidentState::Investigating) if header.closed.is_some() => "Until closed",
@@ -151,14 +152,17 @@ pub(crate) fn label_duration(header: &Header, navigation: &Navigation) -> String
     format!("{label} ")
 }
 
-/// Without a known impact or fix, it runs from the onset until the incident's status changed.
+/// Until the length of the impact is known, it runs from the onset until the incident's status changed.
 pub(crate) fn format_duration(header: &Header, navigation: &Navigation, now: Micros) -> String {
-    if let Some(duration) = &navigation.duration {
-        return duration.length.clone();
+    if let Some(length) = &navigation.impact_length {
+        return length.clone();
     }
     let stopped = (header.state != IncidentState::Investigating).then_some(header.state_since);
-    let end = stopped.or(header.closed.as_ref().map(|(closed, _)| closed.at)).unwrap_or(now);
-    crate::format::age(header.onset.unwrap_or(header.opened.at), end)
+    let began = header.onset.unwrap_or(header.opened.at);
+    match stopped.or(header.closed.as_ref().map(|(closed, _)| closed.at)) {
+        Some(end) => format_gap((end.secs() - began.secs()).max(0)),
+        None => crate::format::age(began, now),
+    }
 }
 
 fn update_countdown(due: Micros, now: Micros) -> AnyView {

@@ -9,13 +9,13 @@ use ledger::access::stream_requests::{StreamRequest, list_stream_requests};
 use ledger::id::{QuestionId, Slug, StreamKey};
 use ledger::model::actor::{Name, Names};
 use ledger::model::state::{State, Stream};
+use ledger::rules::length::{Length, measure_impact};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
 use views::cautions::Cautions;
 use views::claim_context::ClaimContext;
-use views::duration::{StatedDuration, find_duration};
 use views::inbox::Message;
 use views::question_status::{QuestionStatus, list_statuses};
 
@@ -53,8 +53,9 @@ pub struct Navigation {
     pub(super) drill: Option<DrillStatus>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) stream_requests: Vec<StreamRequest>,
+    /// Such as `about 6 min`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) duration: Option<StatedDuration>,
+    pub(super) impact_length: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,7 +84,7 @@ impl Navigation {
             claims: ClaimContext::new(state, names),
             questions: list_statuses(state, names),
             drill: DrillStatus::find(state),
-            duration: find_duration(state),
+            impact_length: measure_impact(state).map(Length::format),
             stream_requests: list_stream_requests(state).map(|(request, _)| request).collect(),
             ..Self::default()
         }

@@ -25,7 +25,6 @@ pub struct Room {
     pub(crate) has_alert_chart: bool,
     pub(crate) has_rules: bool,
     pub(crate) has_leaders: bool,
-    pub(crate) has_onset: bool,
     /// Whether Kafka is read, although there may be no counts yet.
     pub(crate) follows_kafka: bool,
     /// Set while a source is read. After this time, the axis no longer describes the present.

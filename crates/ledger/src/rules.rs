@@ -101,10 +101,11 @@ pub(crate) use finding_links::linked_findings;
 pub use finding_links::{backing_findings, explain_ruling_out, find_flaw, ruling_findings};
 pub use fixes::{are_fixes_drafted, list_fixes};
 pub use impact::{
-    ImpactPeriod, find_impact_span, find_onset_of, list_further_onset_events, list_impact_periods,
+    Impact, ImpactPeriod, ImpactTime, find_impact_span, find_onset_of, list_further_onset_events,
+    list_impact_periods,
 };
 pub use kafka_pages::{shows_kafka_views, uses_kafka};
-pub use key_times::{KeyTimes, find_key_times};
+pub use key_times::{KeyTimes, find_key_times, find_known_start};
 pub(crate) use leading::list_open_contradictions;
 pub use leading::{
     CausalRole, causal_role, is_candidate, leading_hypothesis, root_cause, root_causes,

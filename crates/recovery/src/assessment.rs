@@ -10,6 +10,7 @@
 //! 3. `outages` finds the times in which a line was failing, from its normal level. The metric of an
 //!    alert rule takes them from its [episodes](crate::episodes) instead.
 //! 4. `verdict` compares those, and the levels of the line, with the time of an action.
+//! 5. `usual_range` finds when the metric had returned to it after an episode.
 //!
 //! # Example
 //!
@@ -23,6 +24,7 @@ mod plan;
 #[cfg(test)]
 mod tests;
 mod trend;
+mod usual_range;
 mod verdict;
 mod worst;
 

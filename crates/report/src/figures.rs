@@ -9,7 +9,10 @@ use ledger::id::{AnyId, EvidenceId};
 use ledger::model::event::Material;
 use ledger::model::state::{Action, Evidence, EvidenceKind, State};
 use ledger::rules::action_status::{ActionStatus, judge_action};
-use ledger::rules::{find_impact_span, list_fixes, supporting_results, symptom_results};
+use ledger::rules::{
+    ImpactPeriod, find_impact_span, list_fixes, list_impact_periods, supporting_results,
+    symptom_results,
+};
 use ledger::text::{Prose, code_span, escape_markdown};
 use views::context::describe_result;
 use views::proof::ProofRequest;
@@ -29,9 +32,10 @@ pub(super) fn choose_key_chart(state: &State) -> Option<ProofRequest> {
         .or_else(|| first_over_time(supporting_results(state)))
 }
 
-/// The chosen periods can begin before the alert's chart, and the look-back then shows more of them.
+/// The impact can begin before the alert's chart, and the look-back then shows more of them.
 fn choose_alert_chart(state: &State) -> Option<EvidenceId> {
-    let periods = state.list_chosen_periods();
+    let periods = list_impact_periods(state).into_iter().filter_map(ImpactPeriod::to_window);
+    let periods: Vec<Window> = periods.collect();
     let lookback = state.find_lookback().and_then(|lookback| lookback.chart);
     let fullest = state.find_fullest_alert_chart()?;
     // Of equal charts, the last one wins.

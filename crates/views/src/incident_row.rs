@@ -20,6 +20,7 @@ pub struct IncidentRow {
     pub solo: bool,
     /// When the problem began, if known.
     pub onset: Option<Micros>,
+    pub is_onset_estimated: bool,
     pub opened: Micros,
     pub closed: Option<Micros>,
     /// The latest status summary.
@@ -54,6 +55,7 @@ pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
         state: incident.state,
         solo: incident.solo,
         onset: onset.at,
+        is_onset_estimated: state.qualify_onset().is_some(),
         opened: incident.opened.at,
         closed: incident.closed.as_ref().map(|(stamp, _)| stamp.at),
         stand: state.stand.last().map(|latest| Prose(latest.text.clone())),

@@ -7,7 +7,7 @@ mod repeats;
 pub(crate) mod trigger;
 
 pub use category::Category;
-pub use cited::{is_entry_cited, is_row_cited, list_cited_changes};
+pub use cited::{find_time_bounds, is_entry_cited, is_row_cited, list_cited_changes};
 pub use lane::is_from_stream;
 pub(crate) use repeats::find_repeated_actions;
 pub use repeats::repeats_action;

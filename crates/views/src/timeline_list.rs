@@ -4,20 +4,21 @@ use crate::chip::chip_of;
 use crate::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
 use crate::timeline_items::trigger::add_trigger;
 use crate::timeline_items::{
-    Axis, Category, Item, Kind, Lanes, Revision, find_repeated_actions, items,
+    Axis, Category, Item, Kind, Lanes, Revision, find_repeated_actions, find_time_bounds, items,
 };
 use evidence::time::Micros;
 use ledger::id::{ActionId, AnyId, TimelineEntryId};
 use ledger::model::actor::Names;
 use ledger::model::event::{EntryType, IncidentState, Milestone, Occurred, Precision};
 use ledger::model::state::{LifecycleChange, LifecycleEntry, State, TimelineEntry};
+use ledger::rules::impact::END_LABEL;
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::steps::StepRole;
 use ledger::rules::steps::rows::list_steps;
 use ledger::rules::steps::trigger::{Trigger, find_step_time, list_triggers};
 use ledger::rules::{
-    MilestoneTime, RelatedEntry, are_alike, explanations, incident_start, is_change,
-    milestone_times, related_entries,
+    Impact, ImpactTime, MilestoneTime, RelatedEntry, are_alike, explanations, incident_start,
+    is_change, milestone_times, related_entries,
 };
 use ledger::text::{Prose, citations, escape_markdown, headline};
 use serde::{Deserialize, Serialize};
@@ -327,18 +328,23 @@ fn referenced_ids(entry: &EntryRow) -> impl Iterator<Item = AnyId> {
     entry.id.into_iter().chain(entry.evidence.iter().copied()).chain(cited)
 }
 
-/// The onset, unless an entry marks it, and every lifecycle change in the order recorded.
+/// The start and the end of the impact, unless entries mark them, and every lifecycle change in the order recorded.
 fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
     let times = milestone_times(state);
     let unassigned = |milestone: Milestone| {
         let matches = |time: &&MilestoneTime| time.milestone == milestone && time.moment.is_none();
         times.iter().find(matches)?.at
     };
-    let onset = unassigned(Milestone::Onset).zip(state.incident.as_ref());
-    let onset = onset.map(|(at, incident)| EntryRow {
-        milestones: vec![Milestone::Onset],
-        ..EntryRow::automatic(at, incident.opened.at, EntryType::Impact, "Impact began")
-    });
+    let impact = Impact::of(state);
+    let describe = |time: Option<ImpactTime>, entry_type: EntryType, text: &str| {
+        let (time, opened) =
+            (time.filter(|time| !time.has_entry())?, state.incident.as_ref()?.opened.at);
+        let row = EntryRow::automatic(time.at(), opened.max(time.at()), entry_type, text);
+        Some(EntryRow { occurred: time.occurred, ..row })
+    };
+    let onset = describe(impact.start, EntryType::Impact, Milestone::Onset.label())
+        .map(|row| EntryRow { milestones: vec![Milestone::Onset], ..row });
+    let end = describe(impact.end, EntryType::Recovery, END_LABEL);
     let changes = state.lifecycle.iter().map(|entry| {
         let milestone = entry.milestone().filter(|found| unassigned(*found) == Some(entry.at));
         let text = state.describe_lifecycle(entry, names);
@@ -347,7 +353,7 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
             ..EntryRow::automatic(entry.at, entry.stamp.at, type_of(entry, &times), &text)
         }
     });
-    onset.into_iter().chain(changes).collect()
+    onset.into_iter().chain(end).chain(changes).collect()
 }
 
 /// A step of an explanation, with its place on the timeline.
@@ -387,7 +393,7 @@ fn list_timed_steps(state: &State, triggers: &[Trigger]) -> Vec<TimedStep> {
             let source = step.finding.map_or(hypothesis.id.into(), AnyId::from);
             let is_same_event = |entry: &&TimelineEntry| {
                 let is_onset = || state.list_milestones(entry.id).contains(&Milestone::Onset);
-                entry.occurred.at.secs() == at.secs()
+                entry.occurred.is_at(at)
                     && !state.is_retracted(entry.id)
                     && (are_alike(&entry.text, &row.text.0)
                         || is_current_edition && step.role == StepRole::Impact && is_onset())
@@ -401,7 +407,9 @@ fn list_timed_steps(state: &State, triggers: &[Trigger]) -> Vec<TimedStep> {
             };
             let note = if step.is_inferred { " (inferred)" } else { "" };
             let label = format!("{}{verb}{note}", row.label);
+            let bounds = happened.and_then(|at| find_time_bounds(state, at));
             let row = EntryRow {
+                occurred: bounds.unwrap_or(Occurred::point(at, Precision::Minute)),
                 text: Prose(format!("{label}: {}", row.text.0)),
                 evidence: row.source.into_iter().collect(),
                 category,
@@ -409,7 +417,9 @@ fn list_timed_steps(state: &State, triggers: &[Trigger]) -> Vec<TimedStep> {
             };
             // Two root causes may share a step.
             let is_shared = steps.iter().any(|other| {
-                other.source == source && other.row.occurred.at == at && other.row.text == row.text
+                other.source == source
+                    && other.row.occurred == row.occurred
+                    && other.row.text == row.text
             });
             if !(is_shared && is_current_edition) {
                 steps.push(TimedStep { row, role: step.role, label, source, entry });

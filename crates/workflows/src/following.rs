@@ -13,6 +13,7 @@
 //! | `subject`, `rate_limit` | When a viewer's request renews a reading |
 //! | `measure`, `effects` | The verdict on an action, and the requests for one |
 //! | `chart` | Storing the alert's chart once the incident has moved on |
+//! | `impact_end` | When the metric is back in its usual range |
 //! | `delegation` | Whose access all this uses |
 //!
 //! What is left to do follows from the ledger alone, so a restart or another server carries on. Every
@@ -25,6 +26,7 @@ mod delegation;
 pub(crate) mod effects;
 mod episodes;
 mod history;
+mod impact_end;
 
 pub(crate) mod kafka;
 mod kept_steps;

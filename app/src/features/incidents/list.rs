@@ -14,13 +14,13 @@ use crate::ui::time::{time_ago, use_clock};
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::event::{Occurred, Precision};
+use ledger::rules::length::format_gap;
 use ledger::text::Prose;
 use leptos::context::Provider;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use service_types::records::{IncidentListing, IncidentRemarks, IncidentSummary, Incidents};
 use views::chip::{Chips, ItemStatus};
-use views::duration::StatedDuration;
 use views::incident_row::IncidentRow;
 
 #[component]
@@ -152,7 +152,7 @@ fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView 
         None => (state_class(row.state), state_word(row.state)),
     };
     let severity = if ended.is_none() { severity_class(row.severity) } else { "badge neutral" };
-    let facts = describe_progress(&row, ended, remarks.duration);
+    let facts = describe_progress(&row, ended, remarks.impact_length);
     let href = format!("/i/{}", row.slug);
     let summary = row.stand.map(|text| status_summary(row.slug, text, chips, status_warning));
     let status_age = remarks.status_at.map(|at| view! { "Status written " {time_ago(at)} " · " });
@@ -186,18 +186,27 @@ fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView 
 fn describe_progress(
     row: &IncidentRow,
     ended: Option<Micros>,
-    stated: Option<StatedDuration>,
+    impact_length: Option<String>,
 ) -> Memo<String> {
     let (clock, began) = (use_clock(), row.onset.unwrap_or(row.opened));
-    let verb = if row.onset.is_some() { "Started" } else { "Opened" };
+    let verb = match row.onset {
+        Some(_) if row.is_onset_estimated => "Started about",
+        Some(_) => "Started",
+        None => "Opened",
+    };
     let questions = match row.open_questions {
         0 => String::new(),
         open => format!(" · {}", count(open as usize, "open question", "open questions")),
     };
     Memo::new(move |_| {
-        let duration = match (&stated, ended) {
-            (Some(stated), _) => format!(" · {} {}", stated.label.to_lowercase(), stated.length),
-            (None, Some(ended)) => format!(" · declared over after {}", age(began, ended)),
+        let duration = match (&impact_length, ended) {
+            (Some(length), _) => format!(" · impact lasted {length}"),
+            (None, Some(ended)) => {
+                format!(
+                    " · declared over after {}",
+                    format_gap((ended.secs() - began.secs()).max(0))
+                )
+            }
             _ if is_long_ago(began, clock.get()) => String::new(),
             _ => format!(" · {} ago", age(began, clock.get())),
         };

@@ -28,18 +28,19 @@ pub(crate) fn render_axis(
     let clock = use_clock();
     let is_late = Memo::new(move |_| room.read().current_until.is_some_and(|at| at < clock.get()));
     let is_running = check(room, |room| room.is_running);
+    let can_write = Memo::new(move |_| page.can_write());
     let progress = move || {
         is_running.get().then(|| {
             view! { <p role="status">"First look running " <progress aria-hidden="true"></progress></p> }
         })
     };
     view! {
-        <section class="card overview-axis" class:late=is_late aria-label="Timeline">
+        <section class="card overview-axis" class:late=is_late class:is-editable=can_write aria-label="Timeline">
             <header class="card-header">
                 {render_title(page, "Timeline", "timeline")}
                 {progress}
                 <div class="cluster push alert-offers">
-                    {render_controls(page, room)}
+                    {render_controls(page, room, can_write)}
                     <div hidden=check(room, |room| room.has_alert_chart)>{chart_menu}</div>
                 </div>
             </header>
@@ -56,8 +57,7 @@ pub(crate) fn render_axis(
     .into_any()
 }
 
-fn render_controls(page: PageContext, room: RwSignal<Room>) -> AnyView {
-    let can_write = Memo::new(move |_| page.can_write());
+fn render_controls(page: PageContext, room: RwSignal<Room>, can_write: Memo<bool>) -> AnyView {
     let offers = Memo::new(move |_| {
         let mut offers = room.read().offers.clone();
         offers.retain(|offer| !is_resolution(offer) && may_accept(page, offer));
@@ -65,14 +65,10 @@ fn render_controls(page: PageContext, room: RwSignal<Room>) -> AnyView {
     });
     // The leads have this button, if there are any.
     let scan = select(room, |room| if room.leads.is_empty() { &room.scan } else { "" });
-    let (has_onset, has_rules) =
-        (check(room, |room| room.has_onset), check(room, |room| room.has_rules));
+    let has_rules = check(room, |room| room.has_rules);
     let more = move || {
-        let onset = [("milestone", "onset")];
         let items = [
-            has_onset
-                .get()
-                .then(|| MenuItem::dialog("Edit the start of impact", "milestone-time", &onset)),
+            Some(MenuItem::dialog("Edit the times of the impact", "impact", &[])),
             has_rules.get().then(|| MenuItem::dialog("Mark what is unrelated", "set-aside", &[])),
         ];
         menu("Alert actions", items.into_iter().flatten().collect())

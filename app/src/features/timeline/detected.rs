@@ -8,7 +8,7 @@ use crate::ui::form::{CommandForm, name_form};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::submission::Submission;
-use crate::ui::time::short_time;
+use evidence::time::Micros;
 use ledger::model::event::EntryType;
 use ledger::model::state::{Progress, State};
 use leptos::prelude::*;
@@ -92,7 +92,7 @@ fn render_change(change: &DetectedChange) -> AnyView {
     view! {
         <li class="row multiline">
             <div class="grow">
-                <p>{change.title.clone()}</p> <p class="meta">{short_time(change.at)}</p>
+                <p>{change.title.clone()}</p> <p class="meta">{change.occurred.short()}</p>
             </div>
             {render_entry_form(change, EntryType::Change, button.into_any())}
         </li>
@@ -108,8 +108,9 @@ pub(crate) fn render_entry_form(
 ) -> AnyView {
     let fields = vec![
         hidden("text", &change.text),
-        hidden("at", change.at.rfc3339()),
-        hidden("precision", "second"),
+        hidden("at", change.occurred.at.rfc3339()),
+        hidden("until", change.occurred.until.map(Micros::rfc3339).unwrap_or_default()),
+        hidden("precision", change.occurred.precision.as_str()),
         hidden("entry_type", entry_type.as_str()),
         hidden("stream", &change.stream),
         hidden("evidence", &change.citation),

@@ -226,12 +226,12 @@ fn set_milestone(id: TimelineEntryId) -> Dialog {
     Dialog::new("Set the entry as a milestone", form)
 }
 
-/// Adds the entry of a milestone that has none.
+/// Adds the entry of a milestone that has none. The onset has the dialog of the impact instead.
 fn set_time(state: &State, name: &str) -> Option<Dialog> {
     let time = milestone_times(state).into_iter().find(|time| time.milestone.as_str() == name)?;
     let (label, name) = (time.milestone.label(), time.milestone.as_str());
     let entry_type = match time.milestone {
-        Milestone::Onset => EntryType::Impact,
+        Milestone::Onset => return None,
         Milestone::Detected => EntryType::Alert,
         Milestone::Responding => EntryType::Investigation,
         Milestone::Mitigated => EntryType::Mitigation,

@@ -13,6 +13,7 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
+use ledger::model::event::Milestone;
 use ledger::rules::{Feed, MilestoneTime};
 use leptos::prelude::*;
 
@@ -32,15 +33,17 @@ fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
     let offset = live_view(time.describe_offset(None), move |live| {
         Some(time.describe_offset(Some(&live.state)))
     });
-    let (dialog, key, value) = match time.moment {
-        Some(id) => ("edit-entry", "item", id.to_string()),
-        None => ("milestone-time", "milestone", time.milestone.as_str().to_owned()),
+    let entry = time.moment.map(|id| id.to_string());
+    let (dialog, param) = match (&entry, time.milestone) {
+        (Some(id), _) => ("edit-entry", Some(("item", id.as_str()))),
+        (None, Milestone::Onset) => ("impact", None),
+        (None, milestone) => ("milestone-time", Some(("milestone", milestone.as_str()))),
     };
     let control = match (can_write, time.at) {
         (true, Some(_)) => {
-            dialog_icon_button(Icon::Edit, &format!("Change “{label}”"), dialog, &[(key, &value)])
+            dialog_icon_button(Icon::Edit, &format!("Change “{label}”"), dialog, param.as_slice())
         }
-        (true, None) => dialog_button("Set time", "link", dialog, &[(key, &value)]),
+        (true, None) => dialog_button("Set time", "link", dialog, param.as_slice()),
         (false, Some(_)) => ().into_any(),
         (false, None) => view! { <span class="meta">"Not set"</span> }.into_any(),
     };

@@ -6,7 +6,7 @@ mod leadership;
 mod metric;
 mod window;
 
-pub(crate) use changes::find_change;
+pub(crate) use changes::{find_change, is_entry_of};
 
 use super::lanes::ShownLanes;
 use super::present::draw_warning;

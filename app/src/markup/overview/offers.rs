@@ -6,10 +6,10 @@ use crate::markup::changes::change_lines::name_event;
 use crate::markup::fragments::Offer;
 use crate::ui::dialog::dialog_url;
 use evidence::time::Micros;
-use ledger::id::FindingId;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
-use ledger::rules::{explanations, incident_start, list_impact_periods};
+use ledger::rules::impact::list_recorded_periods;
+use ledger::rules::{explanations, incident_start};
 use service_types::alerts::{FirstLeads, KnownFix, Present};
 use service_types::changes::{Event, EventKind, Start, StartKind};
 
@@ -19,41 +19,14 @@ const SAME_ACTION_SECS: i64 = 120;
 pub(super) fn list_offers(
     state: &State,
     present: &Present,
-    lanes: &ShownLanes,
     leads: Option<&FirstLeads>,
 ) -> Vec<Offer> {
     let offers = [
-        offer_recovery(state, present).filter(|_| lanes.obstacle.is_none()),
         offer_relapse(state, present),
         leads.and_then(|leads| offer_rollback(state, leads)),
         offer_correction(present),
-        offer_conclusion(state),
     ];
     offers.into_iter().flatten().collect()
-}
-
-/// Offers to record the end of the oldest impact period that is still open.
-fn offer_recovery(state: &State, present: &Present) -> Option<Offer> {
-    let periods = list_impact_periods(state);
-    let next_starts = periods.iter().skip(1).map(|next| Some(next.began)).chain([None]);
-    let mut open = periods.iter().zip(next_starts).filter(|(period, _)| period.ended.is_none());
-    let at = open.find_map(|(period, next)| {
-        let ends = present.outages.iter().filter_map(|outage| outage.ended);
-        let end = match next {
-            Some(next) => ends.filter(|end| *end <= next).max(),
-            None => present.find_recovery(),
-        };
-        end.filter(|end| period.began < *end)
-    })?;
-    Some(offer_recovery_entry(at, present.read_at))
-}
-
-/// The recovery in the chart of a past alert, until somebody has recorded one.
-pub(super) fn offer_past_recovery(state: &State) -> Option<Offer> {
-    let at = state.find_past_recovery()?;
-    let periods = list_impact_periods(state);
-    let period = periods.iter().rfind(|period| period.began < at)?;
-    period.ended.is_none().then(|| offer_recovery_entry(at, state.at))
 }
 
 /// Lets a person say that a cleared alert is a recovery, although its metric does not show one.
@@ -68,14 +41,9 @@ pub(super) fn offer_confirmation(
     Some(offer_entry(label, at, "Recovery confirmed", ("entry_type", "recovery")))
 }
 
-fn offer_recovery_entry(at: Micros, now: Micros) -> Offer {
-    let label = format!("Record recovery at {}", Present::format_time(at, now));
-    offer_entry(label, at, "The metric recovered", ("entry_type", "recovery"))
-}
-
 /// Offers to record a new onset if the metric began to fail again after the last recorded recovery.
 fn offer_relapse(state: &State, present: &Present) -> Option<Offer> {
-    let recovered = list_impact_periods(state).last()?.ended?;
+    let recovered = list_recorded_periods(state).last()?.ended?;
     let at =
         present.outages.last().map(|outage| outage.began).filter(|began| *began > recovered)?;
     let label =
@@ -142,19 +110,6 @@ pub(super) fn offer_origin_scan(state: &State, leads: Option<&FirstLeads>) -> Op
         _ => "Scan the first episode",
     };
     (can_scan && !is_scanned).then(|| label.to_owned())
-}
-
-/// For someone who has recorded findings, but has given none of them a meaning.
-fn offer_conclusion(state: &State) -> Option<Offer> {
-    let is_open = state.incident.as_ref()?.state != IncidentState::Resolved;
-    let is_unused = |id: &FindingId| !state.is_retracted(*id) && !state.describes_impact(*id);
-    (is_open && state.hypotheses.is_empty() && state.findings.keys().any(is_unused)).then(|| {
-        Offer {
-            label: "State the cause".to_owned(),
-            dialog: dialog_url("state-cause", &[]),
-            ..Offer::default()
-        }
-    })
 }
 
 /// A repair usually follows the first hypothesis, or another repair that was not enough.

@@ -5,7 +5,7 @@ use super::history::draw_history;
 use super::leads::Leads;
 use super::offers::{
     list_offers, offer_confirmation, offer_known_fix, offer_new_fix, offer_origin_scan,
-    offer_past_recovery, offer_status,
+    offer_status,
 };
 use super::present::{LastAction, find_last_action};
 use crate::markup::fragments::{CURRENT_SECS, Offer, Room};
@@ -99,7 +99,6 @@ fn add_alert(room: &mut Room, series: &Series<'_>, report: AlertReport) {
     let state = series.state;
     room.is_first_screen = is_first_screen(state);
     room.is_running = report.view.is_running;
-    room.has_onset = report.view.onset.is_some();
     room.offers = collect_offers(series, &report);
     room.origin_scan = offer_origin_scan(state, report.leads.as_ref()).unwrap_or_default();
     name_scan(state, &report).clone_into(&mut room.scan);
@@ -116,16 +115,14 @@ fn is_first_screen(state: &State) -> bool {
 
 fn collect_offers(series: &Series<'_>, report: &AlertReport) -> Vec<Offer> {
     let Series { state, present, lanes, .. } = series;
-    let of_reading =
-        present.map(|present| list_offers(state, present, lanes, report.leads.as_ref()));
+    let of_reading = present.map(|present| list_offers(state, present, report.leads.as_ref()));
     let mut offers = of_reading.unwrap_or_default();
     offers.extend(match &report.fix {
         Some(fix) => offer_known_fix(state, fix),
         None => offer_new_fix(state),
     });
     offers.extend(offer_status(state, *present, lanes));
-    offers
-        .extend(offer_confirmation(state, *present, lanes).or_else(|| offer_past_recovery(state)));
+    offers.extend(offer_confirmation(state, *present, lanes));
     offers
 }
 

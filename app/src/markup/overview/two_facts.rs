@@ -147,7 +147,7 @@ fn draw_metric(present: &Present, headline: Option<Headline>) -> Html {
     }
 }
 
-/// The alert as the record has it, and the recovery in the chart of a past alert.
+/// The alert as the record has it. It is green if the chart of a past alert shows a recovery.
 fn draw_record(state: &State, lanes: &ShownLanes, alert: Option<Firing>) -> Html {
     let recovery = state.find_past_recovery().filter(|_| lanes.find_unconfirmed(state).is_none());
     let badge = alert.map(|alert| {
@@ -164,10 +164,5 @@ fn draw_record(state: &State, lanes: &ShownLanes, alert: Option<Firing>) -> Html
         };
         draw_label("badge", tone, symbol, &text)
     });
-    html! {
-        @if let Some(badge) = badge { p { (badge) } }
-        @if let Some(at) = recovery {
-            p { "The metric recovered at about " (Present::format_time(at, state.at)) "." }
-        }
-    }
+    badge.map(|badge| html! { p { (badge) } }).unwrap_or_default()
 }

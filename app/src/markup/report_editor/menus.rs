@@ -76,9 +76,8 @@ fn draw_audience_item(section: &DraftSection) -> Html {
 /// The dialogs that change the part of the record from which a section is generated.
 fn draw_record_links(sheet: Sheet<'_>, key: &SectionKey) -> Html {
     match key.as_str() {
-        SectionKey::IMPACT | SectionKey::FIX => {
-            draw_link("Actions and periods", &dialog_url("name-fixes", &[]))
-        }
+        SectionKey::IMPACT => draw_link("Edit the times of the impact", &dialog_url("impact", &[])),
+        SectionKey::FIX => draw_link("Name the fix", &dialog_url("name-fixes", &[])),
         SectionKey::ROOT_CAUSE => {
             let causes = root_causes(sheet.state);
             html! {

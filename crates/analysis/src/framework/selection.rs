@@ -9,9 +9,8 @@ use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window, capture_time};
 use kafka::reduce_to_measurement;
 use ledger::id::EvidenceId;
-use ledger::model::event::Milestone;
 use ledger::model::state::{Evidence, EvidenceKind, State};
-use ledger::rules::milestone_times;
+use ledger::rules::{Impact, ImpactTime, milestone_times};
 use serde_json::Value;
 use service_types::error::ApiError;
 
@@ -89,12 +88,12 @@ pub fn within(series: &[Series], window: Window) -> Vec<Series> {
     series.iter().map(part).collect()
 }
 
-/// From the onset until the incident was mitigated or resolved. An unknown end is open; `None` if
-/// both are unknown.
+/// From the start of the impact to its end, or else until the incident was mitigated or resolved. An
+/// unknown end is open; `None` if both are unknown.
 pub fn find_impact(state: &State) -> Option<Window> {
-    let times = milestone_times(state);
-    let at = |wanted: Milestone| times.iter().find(|time| time.milestone == wanted)?.at;
-    let (start, end) = (at(Milestone::Onset), at(Milestone::Mitigated).or(at(Milestone::Resolved)));
+    let (impact, [.., mitigated, resolved]) = (Impact::of(state), milestone_times(state));
+    let start = impact.start.map(ImpactTime::at);
+    let end = impact.end.map(ImpactTime::at).or(mitigated.at).or(resolved.at);
     start.or(end)?;
     Window::new(start.unwrap_or(Micros(0)), end.unwrap_or(Micros(i64::MAX)))
 }

@@ -60,6 +60,9 @@ pub struct Alert {
     /// from its chart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovered: Option<Micros>,
+    /// The latest return of its metric to the usual range.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub metric_return: Option<MetricReturn>,
     /// As the alert gave it. Link only to [`Self::find_runbook`].
     pub runbook: String,
     /// The run of its expression without the threshold.
@@ -109,6 +112,14 @@ pub struct Alert {
     pub is_finished: bool,
     /// A sentence for each part that the first look left out.
     pub skipped: Vec<String>,
+}
+
+/// When the metric of an alert was back in its usual range.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MetricReturn {
+    /// When the failure stopped, which identifies the outage.
+    pub stopped: Micros,
+    pub returned: Micros,
 }
 
 impl Alert {
@@ -235,6 +246,12 @@ impl State {
     pub fn find_past_recovery(&self) -> Option<Micros> {
         self.find_alert_chart()?;
         self.alert()?.recovered.filter(|_| self.is_about_past_alert())
+    }
+
+    /// When the alert's metric returned to its usual range after the failure that `stopped`.
+    pub fn find_return(&self, stopped: Micros) -> Option<Micros> {
+        let found = self.alerts.alert.as_ref()?.value.metric_return?;
+        (found.stopped == stopped).then_some(found.returned)
     }
 
     /// A warning for the leads of an incident with an alert, if their baseline may not be healthy.

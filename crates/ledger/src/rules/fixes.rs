@@ -1,8 +1,7 @@
 //! Lists the actions that fixed the incident. A person names them, and until then the list is a draft.
 
-use super::{
-    DismissalKind, ImpactPeriod, find_dismissal, find_relapse, list_impact_periods, milestone_times,
-};
+use super::impact::list_recorded_periods;
+use super::{DismissalKind, ImpactPeriod, find_dismissal, find_relapse, milestone_times};
 use crate::id::AnyId;
 use crate::model::event::IncidentState;
 use crate::model::state::{Action, State};
@@ -21,7 +20,7 @@ pub fn list_fixes(state: &State) -> Vec<&Action> {
     let mut fixes = list_helpful_actions(state);
     if !state.is_first_edition() {
         let last_relapse =
-            list_impact_periods(state).iter().skip(1).map(|period| period.began).max();
+            list_recorded_periods(state).iter().skip(1).map(|period| period.began).max();
         fixes.retain(|action| {
             last_relapse <= done_at(action)
                 && !judge_action(state, action).is_better_but_failing()
@@ -71,7 +70,7 @@ fn done_at(action: &Action) -> Option<Micros> {
 /// status that did not hold are left out, unless the incident ended again without another action.
 fn list_helpful_actions(state: &State) -> Vec<&Action> {
     let mut done = list_done_actions(state);
-    let periods = list_impact_periods(state);
+    let periods = list_recorded_periods(state);
     let mut fixes = Vec::new();
     for (period, next) in periods.iter().zip(periods.iter().skip(1)) {
         let count = done.partition_point(|action| done_at(action) < Some(next.began));

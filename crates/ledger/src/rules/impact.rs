@@ -1,4 +1,4 @@
-//! Divides the impact into periods.
+//! Says when the incident had an impact. [`Impact`] completes the recorded periods with estimates.
 //!
 //! The Onset milestone starts the first period, and each further onset another. So does an alert
 //! that fires after a Recovery entry, unless an onset is recorded for that same outage. A period
@@ -9,6 +9,10 @@
 //! further onset at 11:00, the second one starts then.
 //!
 //! The periods that a person has [chosen](crate::rules::resolution) replace all that began before that choice.
+
+mod estimate;
+
+pub use estimate::{Basis, Impact, ImpactTime};
 
 use super::{find_relapse, milestone_times};
 use crate::id::TimelineEntryId;
@@ -27,12 +31,14 @@ pub(crate) const MAX_ALERT_DELAY_SECS: i64 = 600;
 pub const MAX_LISTED_PERIODS: usize = 12;
 /// What people see as the name of a further onset.
 pub const FURTHER_ONSET_LABEL: &str = "Impact began again";
+/// What people see as the name of the end.
+pub const END_LABEL: &str = "Impact ended";
 
 /// An interval of time in which the incident had an impact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ImpactPeriod {
     pub began: Micros,
-    /// `None` if it goes on, or if nobody recorded its end before the next period.
+    /// `None` if it goes on, or if its end is unknown.
     pub ended: Option<Micros>,
 }
 
@@ -40,11 +46,16 @@ impl ImpactPeriod {
     pub fn new(began: Micros, ended: Option<Micros>) -> Self {
         Self { began, ended }
     }
+
+    /// `None` without an end.
+    pub fn to_window(self) -> Option<Window> {
+        Some(Window { start: self.began, end: self.ended? })
+    }
 }
 
 /// The recorded start of a period.
 #[derive(Clone, Copy)]
-pub struct Onset {
+pub(crate) struct Onset {
     pub at: Micros,
     /// Set if its entry is a span.
     pub until: Option<Micros>,
@@ -61,7 +72,7 @@ impl Onset {
 }
 
 /// Oldest first. Empty without the Onset milestone, because the first period is then unknown.
-pub fn list_onsets(state: &State) -> Vec<Onset> {
+pub(crate) fn list_onsets(state: &State) -> Vec<Onset> {
     let [milestone, ..] = milestone_times(state);
     let Some(at) = milestone.at else { return Vec::new() };
     let mut onsets = vec![match milestone.moment.and_then(|id| state.moments.get(&id)) {
@@ -75,11 +86,15 @@ pub fn list_onsets(state: &State) -> Vec<Onset> {
     onsets
 }
 
-/// The times of the Recovery entries, oldest first. The entry that marks the resolution has that
-/// type too, but may be long after the impact.
+/// The times of the Recovery entries, oldest first.
 pub fn list_recoveries(state: &State) -> Vec<Micros> {
-    list_times(state, |entry| {
-        state.entry_type(entry.id) == Some(EntryType::Recovery)
+    sort_times(list_recovery_entries(state))
+}
+
+/// The entry that marks the resolution has the type Recovery too, but may be long after the impact.
+pub(crate) fn list_recovery_entries(state: &State) -> impl Iterator<Item = &TimelineEntry> {
+    list_active_entries(state).filter(|entry| {
+        entry.entry_type == Some(EntryType::Recovery)
             && state.milestones.get(&Milestone::Resolved) != Some(&entry.id)
     })
 }
@@ -92,16 +107,20 @@ fn list_active_entries(state: &State) -> impl Iterator<Item = &TimelineEntry> {
     state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }
 
-fn list_times(state: &State, is_wanted: impl Fn(&TimelineEntry) -> bool) -> Vec<Micros> {
-    let wanted = list_active_entries(state).filter(|entry| is_wanted(entry));
-    let mut times: Vec<Micros> = wanted.map(|entry| entry.occurred.at).collect();
+fn sort_times<'a>(entries: impl Iterator<Item = &'a TimelineEntry>) -> Vec<Micros> {
+    let mut times: Vec<Micros> = entries.map(|entry| entry.occurred.at).collect();
     times.sort_unstable();
     times
 }
 
-/// Oldest first, and empty without an onset or a choice. The last one has no end if the investigation
-/// was resumed after its recovery.
+/// The periods of the [`Impact`].
 pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
+    Impact::of(state).periods
+}
+
+/// The periods without any estimate from the episodes. Oldest first, and empty without an onset or a
+/// choice. The last one has no end if the investigation was resumed after its recovery.
+pub fn list_recorded_periods(state: &State) -> Vec<ImpactPeriod> {
     let recorded = list_timeline_periods(state);
     let Some(choice) = state.find_period_choice() else { return recorded };
     let later = recorded.into_iter().filter(|period| choice.stamp.at < period.began);
@@ -113,24 +132,13 @@ pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
         .collect()
 }
 
-/// The time that the key chart should show: the periods of impact and, until a person has chosen
-/// those, the episodes since the onset. It ends at the last known time, even if the impact goes on.
+/// The time that the key chart should show. While the impact goes on, it ends where the last outage began.
 pub fn find_impact_span(state: &State) -> Option<Window> {
-    if state.is_first_edition() {
-        return None;
-    }
-    let mut periods = list_impact_periods(state);
-    let mut start = periods.first()?.began;
-    if state.list_chosen_periods().is_empty() {
-        let lanes = state.list_lanes();
-        if lanes.skip_set_aside(start) > start && !state.predates_editor() {
-            start = lanes.list_outages().first()?.began;
-        }
-        let episodes = lanes.list_episodes().into_iter();
-        periods.extend(episodes.map(|episode| ImpactPeriod::new(episode.began, episode.stopped)));
-    }
-    let end = periods.iter().map(|period| period.ended.unwrap_or(period.began)).max()?;
-    Some(Window { start, end })
+    let periods = list_impact_periods(state);
+    let (first, last) =
+        periods.first().zip(periods.last()).filter(|_| !state.is_first_edition())?;
+    let last_outage = || Some(state.list_lanes().list_outages().last()?.began.max(last.began));
+    Some(Window { start: first.began, end: last.ended.or_else(last_outage).unwrap_or(last.began) })
 }
 
 fn list_timeline_periods(state: &State) -> Vec<ImpactPeriod> {
@@ -138,7 +146,7 @@ fn list_timeline_periods(state: &State) -> Vec<ImpactPeriod> {
     let alerts = if recoveries.is_empty() || state.is_first_edition() {
         Vec::new()
     } else {
-        list_times(state, |entry| is_alert(state, entry))
+        sort_times(list_active_entries(state).filter(|entry| is_alert(state, entry)))
     };
     let mut periods = Vec::new();
     for (position, onset) in onsets.iter().enumerate() {
@@ -192,9 +200,14 @@ fn find_renewed_alert(alerts: &[Micros], began: Micros, recovered: Micros) -> Op
     alerts.iter().copied().find(|at| earliest < *at)
 }
 
-/// Whether the investigation was not resumed after the `recovery`.
+/// Whether the investigation was not resumed after the `recovery`, or somebody has entered it since.
 pub fn has_held(state: &State, recovery: Micros) -> bool {
-    find_relapse(state).is_none_or(|relapse| relapse.resumed.at <= recovery)
+    let Some(relapse) = find_relapse(state) else { return true };
+    let is_entered_since = |entry: &TimelineEntry| {
+        let written = entry.corrected.as_ref().unwrap_or(&entry.recorded);
+        entry.occurred.at == recovery && relapse.resumed.stamp.seq < written.seq
+    };
+    relapse.resumed.at <= recovery || list_recovery_entries(state).any(is_entered_since)
 }
 
 /// The events that add an approximate timeline entry, and mark it as a further onset. `text` is

@@ -5,10 +5,10 @@
 //!
 //! For example, a release goes out at 10:00, errors begin at 10:04 and an alert fires at 10:06. A
 //! rollback at 10:09 is measured as an improvement, and someone selects Resolve at 10:40. The fix is
-//! at 10:09, and the end of the impact is unknown until someone adds a Recovery entry.
+//! at 10:09, and the end of the impact is that of the [`Impact`], and never 10:40.
 
-use super::impact::{has_held, is_alert, list_recoveries};
-use super::{list_fixes, list_impact_periods, milestone_times};
+use super::impact::is_alert;
+use super::{Impact, ImpactTime, list_fixes, milestone_times};
 use crate::model::event::IncidentState;
 use crate::model::state::{LifecycleChange, LifecycleEntry, State};
 use crate::rules::episodes::Lanes;
@@ -33,20 +33,17 @@ pub struct KeyTimes {
 }
 
 pub fn find_key_times(state: &State) -> KeyTimes {
-    let [onset, detected, ..] = milestone_times(state);
-    let is_copied =
-        onset.moment.is_none() && onset.at.map(Micros::secs) == detected.at.map(Micros::secs);
-    let chosen_start = state.list_chosen_periods().first().map(|first| first.start);
-    let impact_began = chosen_start.or(onset.at.filter(|_| !is_copied));
+    let [_, detected, ..] = milestone_times(state);
+    let impact = Impact::of(state);
     let detection = detected.moment.and_then(|id| state.moments.get(&id));
     let alert = detected.at.filter(|_| detection.is_none_or(|entry| is_alert(state, entry)));
     let fixes = list_fixes(state);
     KeyTimes {
         trigger: list_triggers(state).iter().map(|trigger| trigger.at).min(),
-        impact_began,
+        impact_began: find_known_start(state, &impact).map(ImpactTime::at),
         alert: alert.or_else(|| Some(state.find_fired_alert()?.started)),
         fix: fixes.iter().filter_map(|action| Some(action.done.as_ref()?.at)).max(),
-        impact_ended: find_impact_end(state),
+        impact_ended: impact.end.map(ImpactTime::at),
     }
 }
 
@@ -63,12 +60,13 @@ impl State {
     }
 }
 
-/// A Recovery entry ends the impact even if nobody knows when it began.
-fn find_impact_end(state: &State) -> Option<Micros> {
-    match list_impact_periods(state).last() {
-        Some(last) => last.ended,
-        None => list_recoveries(state).pop().filter(|end| has_held(state, *end)),
-    }
+/// The start of the impact, unless it was only copied from the alert.
+pub fn find_known_start(state: &State, impact: &Impact) -> Option<ImpactTime> {
+    let [_, detected, ..] = milestone_times(state);
+    let is_copied = |start: &ImpactTime| {
+        !start.has_entry() && Some(start.at().secs()) == detected.at.map(Micros::secs)
+    };
+    impact.start.filter(|start| !is_copied(start) || state.find_period_choice().is_some())
 }
 
 /// When the incident ended, if it was only entered afterwards. The times at which somebody wrote a
@@ -76,7 +74,7 @@ fn find_impact_end(state: &State) -> Option<Micros> {
 pub fn find_past_end(state: &State) -> Option<Micros> {
     let opened = state.incident.as_ref()?.opened.at;
     let [.., resolved] = milestone_times(state);
-    let end = find_impact_end(state).or(resolved.at)?;
+    let end = Impact::of(state).end.map(ImpactTime::at).or(resolved.at)?;
     (end.plus_secs(MIN_AFTERWARDS_SECS) < opened && !state.is_first_edition()).then_some(end)
 }
 

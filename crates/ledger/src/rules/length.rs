@@ -3,8 +3,7 @@
 //! A length is rounded if one of its ends is an estimate. For example, a deploy at 10:00:00 and errors
 //! from 10:04:02 are `4 min 2 s` apart. If the errors were entered as "about 10:04", it is `about 4 min`.
 
-use super::impact::list_onsets;
-use super::{MilestoneTime, find_key_times, list_impact_periods, milestone_times};
+use super::{Impact, MilestoneTime, find_known_start, milestone_times};
 use crate::model::event::Precision;
 use crate::model::state::{State, TimelineEntry};
 use evidence::display::format_duration;
@@ -25,27 +24,18 @@ pub struct Length {
 
 /// The sum of the periods of impact. `None` unless its start is known, and every period has a length.
 pub fn measure_impact(state: &State) -> Option<Length> {
-    let (periods, onsets) = (list_impact_periods(state), list_onsets(state));
-    periods.first().and(find_key_times(state).impact_began)?;
-    let mut total = Length { secs: 0, is_exact: state.list_chosen_periods().is_empty() };
-    for period in periods {
-        let length = Length::between(state, period.began, period.ended?)?;
-        // An alert only approximates the start of the period that it opens.
-        let has_onset = onsets.iter().any(|onset| onset.at == period.began);
-        total.secs += length.secs;
-        total.is_exact &= length.is_exact && has_onset;
+    let impact = Impact::of(state);
+    find_known_start(state, &impact)?;
+    let mut total = Length { secs: 0, is_exact: true };
+    for period in &impact.periods {
+        let Window { start, end } = period.to_window()?;
+        total.secs += Length::between(state, start, end)?.secs;
+        total.is_exact &= [start, end].into_iter().all(|at| impact.date(at).occurred.is_exact());
     }
     Some(total)
 }
 
 impl Length {
-    /// The total of some episodes, whose ends are always estimates.
-    pub fn of_episodes(periods: impl IntoIterator<Item = Window>) -> Self {
-        Self::estimate(
-            periods.into_iter().map(|period| period.end.secs() - period.start.secs()).sum(),
-        )
-    }
-
     fn estimate(secs: i64) -> Self {
         Self { secs, is_exact: false }
     }
@@ -109,11 +99,9 @@ fn is_only_a_day(state: &State, at: Micros) -> bool {
 fn is_exact(state: &State, at: Micros) -> bool {
     let [onset, ..] = milestone_times(state);
     let is_estimated_onset = onset.at == Some(at) && state.qualify_onset().is_some();
-    let is_vague = |entry: &TimelineEntry| {
-        let is_precise = matches!(entry.occurred.precision, Precision::Second | Precision::Minute);
-        entry.occurred.at == at && !is_precise
-    };
-    let is_episode = state.list_chosen_periods().iter().any(|period| period.start == at);
+    let is_vague = |entry: &TimelineEntry| entry.occurred.is_at(at) && !entry.occurred.is_exact();
+    let mut chosen = state.find_period_choice().into_iter().flat_map(|choice| &choice.periods);
+    let is_episode = chosen.any(|period| period.start == at);
     !is_estimated_onset && !is_episode && !state.timeline_entries().any(is_vague)
 }
 

@@ -1,6 +1,5 @@
-//! What a person answers on resolving: which actions fixed the incident, and when it had an impact.
-//!
-//! Both answers lapse when the investigation is resumed, and resolving asks for them again.
+//! What a person answers on resolving: which actions fixed the incident, and in some stored incidents,
+//! which episodes were its impact. Both answers lapse when the investigation is resumed.
 
 use crate::id::ActionId;
 use crate::model::state::{Stamp, State};
@@ -40,11 +39,7 @@ impl State {
         (!self.has_lapsed(&fixes.stamp)).then_some(&fixes.actions)
     }
 
-    /// Oldest first. Empty until a person chooses some.
-    pub fn list_chosen_periods(&self) -> Vec<Window> {
-        self.find_period_choice().map(|choice| choice.periods.clone()).unwrap_or_default()
-    }
-
+    /// The periods of impact that a person chose with an earlier release.
     pub fn find_period_choice(&self) -> Option<&PeriodChoice> {
         self.timeline.period_choice.as_ref().filter(|choice| !self.has_lapsed(&choice.stamp))
     }

@@ -4,11 +4,13 @@
 //! PartitionsOffline cleared at 18:00:10.`
 
 use crate::model::state::{Action, State};
-use crate::rules::assessment::{Assessment, Judgement, format_near};
+use crate::rules::assessment::{Assessment, ESTIMATE_ERROR_SECS, Judgement, format_near};
 use crate::rules::episodes::{Doubt, Symptom};
+use crate::rules::{Impact, ImpactTime};
 use crate::text::{code_span, escape_markdown, one_line};
 use evidence::display::capitalize;
 use evidence::secrets::mask;
+use evidence::time::Micros;
 use std::sync::Arc;
 
 /// A longer name of a rule would hide the figures.
@@ -46,6 +48,10 @@ impl VerdictSentence {
             change: describe_change(assessment),
         };
         let stop = assessment.recovered_at.map(|at| {
+            if let Some(end) = find_other_end(state, assessment, at) {
+                let time = format_near(end.at(), done);
+                return format!("the impact ended at {}{time}", end.hedge());
+            }
             // A stop just before the action has the action's time here, and its own time on the card.
             if at == done {
                 return "the failure stopped at once".to_owned();
@@ -108,6 +114,18 @@ impl VerdictSentence {
             _ => clauses.concat(),
         }
     }
+}
+
+/// The end of the impact, if it belongs to the failure that `stopped` and has another time. A backlog
+/// drains for a while after its rule is content, and a person may know better than either.
+fn find_other_end(state: &State, assessment: &Assessment, stopped: Micros) -> Option<ImpactTime> {
+    if assessment.rules.is_none() || assessment.failed_again_at.is_some() {
+        return None;
+    }
+    let impact = Impact::of(state);
+    let end = impact.find_observed_end()?;
+    let is_other = (end.at().secs() - stopped.secs()).abs() > ESTIMATE_ERROR_SECS;
+    (is_other && impact.periods.last()?.began < stopped).then_some(end)
 }
 
 /// The title of the action's chart, or else a name after its rule.

@@ -13,8 +13,10 @@ use std::sync::Arc;
 
 pub mod commands;
 pub(crate) mod duplicates;
+pub(crate) mod impact;
 pub(crate) mod onset;
 
+const DETAILS: &str = "details";
 const ENTRY_TYPE: &str = "entry type";
 const PERIODS: &str = "list of periods of impact";
 
@@ -144,7 +146,7 @@ impl TimelineEntry {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TimelineFacts {
-    /// The latest choice. [`State::list_chosen_periods`] tells whether it still holds.
+    /// The latest choice. [`State::find_period_choice`] tells whether it still holds.
     #[serde(skip_serializing_if = "is_default")]
     pub period_choice: Option<PeriodChoice>,
 }
@@ -192,10 +194,14 @@ impl TimelineEvent {
     pub(crate) fn synopsis(&self) -> Synopsis<'_> {
         match self {
             Self::Added { moment, text, cites, .. } => {
-                Synopsis::creating(*moment).searching(text).citing(cites)
+                // A form that sets the end of the impact may correct an entry which it has not shown.
+                Synopsis::creating(*moment)
+                    .searching(text)
+                    .citing(cites)
+                    .replacing_unquoted(DETAILS)
             }
             Self::Corrected { moment, text, cites, .. } => {
-                Synopsis::of(*moment).searching(text).citing(cites).replacing_unquoted("details")
+                Synopsis::of(*moment).searching(text).citing(cites).replacing_unquoted(DETAILS)
             }
             Self::MilestoneNamed { milestone, .. } => Synopsis::default()
                 .replacing_unquoted("entry")

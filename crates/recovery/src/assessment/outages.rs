@@ -128,7 +128,7 @@ impl<'a> Subject<'a> {
         Self { history, line, samples: history.list_samples(line), reference }
     }
 
-    fn find_threshold(&self) -> Option<f64> {
+    pub fn find_threshold(&self) -> Option<f64> {
         self.reference.threshold.map(|threshold| threshold * self.history.sign)
     }
 
@@ -147,7 +147,7 @@ impl<'a> Subject<'a> {
 
     /// Without a baseline, errors are normally absent, and a value that is only ever 0 or 1 says
     /// whether something works.
-    fn assume_baseline(&self) -> Option<Baseline> {
+    pub fn assume_baseline(&self) -> Option<Baseline> {
         let should_fall = self.history.sign > 0.0;
         let is_switch = self.is_switch();
         let level = match (should_fall, is_switch) {

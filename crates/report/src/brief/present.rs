@@ -9,6 +9,7 @@ use evidence::display::format_duration;
 use evidence::time::Micros;
 use ledger::model::actor::Names;
 use ledger::model::state::{AuthoredText, Paragraph, Stamp, State, Version};
+use ledger::rules::Impact;
 use ledger::text::{abridge, escape_markdown, single_line};
 use views::context::find_name;
 use views::item_title::describe_stale_summary;
@@ -78,10 +79,15 @@ fn describe_rules(state: &State, now: Micros) -> Option<String> {
     let lanes = state.list_lanes();
     let known_end = lanes.find_known_end();
     let condition = lanes.describe_open().or_else(|| {
-        let recovered = format!(
-            "no rule holds, and the failure stopped on {}",
-            format_time(state.date_recovery(&lanes, lanes.find_recovery()?))
-        );
+        let stopped = state.date_recovery(&lanes, lanes.find_recovery()?);
+        let recovered = match Impact::of(state).end {
+            Some(end) => {
+                let basis =
+                    end.basis.explain().map(|text| format!(" ({text})")).unwrap_or_default();
+                format!("no rule holds, and the impact ended on {}{basis}", format_time(end.at()))
+            }
+            None => format!("no rule holds, and the failure stopped on {}", format_time(stopped)),
+        };
         Some(match lanes.find_quiet(now) {
             Some(quiet) => format!("{recovered}; {}", quiet.describe_pauses()),
             None => recovered,

@@ -21,10 +21,11 @@ use ledger::model::command::ReportField;
 use ledger::model::event::{IncidentState, Occurred, Part, Precision};
 use ledger::model::state::{AuthoredText, Incident, Stamp, State};
 use ledger::rules::drafts::{draft_impact_statement, quote_impact_findings};
-use ledger::rules::impact::{MAX_LISTED_PERIODS, list_onsets};
+use ledger::rules::impact::MAX_LISTED_PERIODS;
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::{
-    find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
+    Impact, find_dispute, find_key_times, find_known_start, milestone_times, root_causes,
+    state_since,
 };
 use ledger::text::citations;
 use ledger::text::figure::find_figures;
@@ -60,10 +61,11 @@ impl CustomerDraft {
 /// Proposes a text for customers. Its citations keep later retractions visible.
 pub fn draft_for_customers(state: &State) -> String {
     let Some(incident) = &state.incident else { return String::new() };
-    let end = find_end(state, incident);
+    let impact = Impact::of(state);
+    let end = find_end(state, incident, &impact);
     let sections = [
         ("What happened", describe_impact(state, end)),
-        ("When", describe_times(state, end)),
+        ("When", describe_times(state, &impact, end)),
         ("Current status", describe_status(state, incident)),
     ];
     let filled = sections.into_iter().filter(|(_, text)| !text.is_empty());
@@ -74,7 +76,7 @@ pub fn draft_for_customers(state: &State) -> String {
 
 #[derive(Clone, Copy)]
 enum End {
-    /// A timeline entry gives the time.
+    /// The end of the impact.
     At(Occurred),
     /// The time of resolving, which does not say when the impact ended.
     Declared(Micros),
@@ -89,57 +91,31 @@ impl End {
     }
 }
 
-/// `None` if the onset was only copied from the alert.
-fn find_start(state: &State) -> Option<Occurred> {
-    let began = find_key_times(state).impact_began?;
-    if !state.list_chosen_periods().is_empty() {
-        return Some(find_recorded_time(state, began));
-    }
-    let [onset, ..] = milestone_times(state);
-    if let Some(entry) = onset.moment.and_then(|id| state.moments.get(&id)) {
-        return Some(entry.occurred);
-    }
-    let is_estimate = state.qualify_onset().is_some();
-    Some(Occurred::point(began, if is_estimate { Precision::About } else { Precision::Minute }))
-}
-
 /// An incident that is being investigated has not ended, even if it once recovered.
-fn find_end(state: &State, incident: &Incident) -> Option<End> {
-    match (incident.state, find_key_times(state).impact_ended) {
+fn find_end(state: &State, incident: &Incident, impact: &Impact) -> Option<End> {
+    match (incident.state, impact.end) {
         (IncidentState::Investigating, _) | (IncidentState::Mitigated, None) => None,
         (IncidentState::Resolved, None) => state_since(state).map(End::Declared),
-        (_, Some(ended)) => Some(End::At(find_recorded_time(state, ended))),
+        (_, Some(end)) => Some(End::At(end.occurred)),
     }
-}
-
-/// With the precision of the entry that starts or ends then.
-fn find_recorded_time(state: &State, at: Micros) -> Occurred {
-    let mut times = state.timeline_entries().map(|entry| entry.occurred);
-    let recorded = times.find(|time| time.at == at || time.until == Some(at));
-    Occurred::point(at, recorded.map_or(Precision::About, |time| time.precision))
 }
 
 /// A sentence for each period of impact after the first, or one that counts them. `named_day` is
 /// updated to the last day that the sentences name.
-fn describe_relapses(state: &State, named_day: &mut Option<String>) -> Vec<String> {
+fn describe_relapses(impact: &Impact, named_day: &mut Option<String>) -> Vec<String> {
     let mut write = |occurred: Occurred| {
         let earlier_day = named_day.replace(occurred.at.day());
         format_occurred(occurred, earlier_day.as_deref())
     };
-    let (periods, onsets) = (list_impact_periods(state), list_onsets(state));
+    let periods = &impact.periods;
     if let Some(last) = periods.last().filter(|_| periods.len() > MAX_LISTED_PERIODS) {
         let began = write(Occurred::point(last.began, Precision::About));
         return vec![format!("It began again {} times, most recently {began}.", periods.len() - 1)];
     }
     let mut sentences = Vec::new();
     for (period, next) in periods.iter().zip(periods.iter().skip(1)) {
-        let stopped = period.ended.map(|at| write(find_recorded_time(state, at)));
-        // An alert only approximates the start of the period that it opens.
-        let began = write(if onsets.iter().any(|onset| onset.at == next.began) {
-            find_recorded_time(state, next.began)
-        } else {
-            Occurred::point(next.began, Precision::About)
-        });
+        let stopped = period.ended.map(|at| write(impact.date(at).occurred));
+        let began = write(impact.date(next.began).occurred);
         sentences.push(match stopped {
             Some(stopped) => format!("It stopped {stopped}, and began again {began}."),
             None => format!("It began again {began}."),
@@ -182,18 +158,18 @@ fn quote_impact(state: &State) -> String {
     quotes.join(" ")
 }
 
-fn describe_times(state: &State, end: Option<End>) -> String {
+fn describe_times(state: &State, impact: &Impact, end: Option<End>) -> String {
     let alert = find_key_times(state).alert.map(|at| Occurred::point(at, Precision::Minute));
     let [_, detected, ..] = milestone_times(state);
     let marked = detected.moment.and_then(|id| state.moments.get(&id)).map(|entry| entry.occurred);
-    let (verb, start) = match find_start(state) {
-        Some(start) => ("began", Some(start)),
+    let (verb, start) = match find_known_start(state, impact) {
+        Some(start) => ("began", Some(start.occurred)),
         None => ("was detected", marked.or(alert)),
     };
     let began = start.map(|start| format!("The problem {verb} {}.", format_occurred(start, None)));
     let subject = if start.is_some() { "It" } else { "The problem" };
     let mut named_day = start.map(|start| start.at.day());
-    let relapses = describe_relapses(state, &mut named_day);
+    let relapses = describe_relapses(impact, &mut named_day);
     let ended = end.map(|end| match end {
         End::At(occurred) => {
             format!("{subject} ended {}.", format_occurred(occurred, named_day.as_deref()))

@@ -32,7 +32,7 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
         gaps.push("The report has no summary, because the last status is out of date.".to_owned());
     }
     gaps.extend(describe_late_trigger(state));
-    if !state.list_chosen_periods().is_empty() {
+    if state.find_period_choice().is_some() {
         gaps.extend(describe_uncounted_alert(state));
         return gaps;
     }
@@ -41,7 +41,7 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
         let is_over = position + 1 < periods.len() || state.past_onset().is_some();
         if period.ended.is_none() && is_over && periods.len() > 1 {
             gaps.push(format!(
-                "The period of impact from {} has no Recovery entry, so the report does not say \
+                "The period of impact from {} has no known end, so the report does not say \
                  how long the impact lasted.",
                 format_minute(state, period.began)
             ));

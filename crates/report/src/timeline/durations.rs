@@ -59,15 +59,20 @@ pub(crate) fn list_durations(state: &State) -> Vec<KeyFigure> {
     let figures = [
         lasted.or_else(|| measure_until(state, start, end).filter(|_| periods.len() <= 1)),
         between(trigger, start),
-        between(find_detected_impact(state, detection).unwrap_or(impact), detection),
+        between(
+            find_detected_impact(&periods, detection)
+                .filter(|_| impact.at.is_some())
+                .unwrap_or(impact),
+            detection,
+        ),
         to_fix,
     ];
     figures.into_iter().flatten().collect()
 }
 
-/// The start of the chosen period that was detected. Earlier episodes had alerts of their own.
-fn find_detected_impact(state: &State, detection: Point) -> Option<Point> {
-    let mut starts = state.list_chosen_periods().into_iter().map(|period| Some(period.start));
+/// The start of the period that was detected. Earlier episodes had alerts of their own.
+fn find_detected_impact(periods: &[ImpactPeriod], detection: Point) -> Option<Point> {
+    let mut starts = periods.iter().map(|period| Some(period.began));
     starts.rfind(|start| *start <= detection.at).map(|start| Point::new("impact", start))
 }
 

@@ -22,14 +22,17 @@ use ledger::model::event::{
 use ledger::model::state::{Action, LifecycleChange, State, TimelineEntry};
 use ledger::model::webhook::is_notification;
 use ledger::rules::action_status::pending_actions;
-use ledger::rules::impact::{FURTHER_ONSET_LABEL, MAX_LISTED_PERIODS, list_onsets};
+use ledger::rules::impact::{
+    END_LABEL, FURTHER_ONSET_LABEL, MAX_LISTED_PERIODS, list_recorded_periods,
+};
 use ledger::rules::steps::StepRole;
 use ledger::rules::steps::rows::list_steps;
 use ledger::rules::steps::trigger::{Trigger, list_triggers};
 use ledger::rules::titles::StepText;
 use ledger::rules::{
-    are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
-    list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
+    Impact, ImpactTime, are_alike, are_fixes_drafted, explanations, find_known_start,
+    incident_start, is_change, list_done_actions, list_fixes, list_impact_periods, root_causes,
+    ruled_out_at,
 };
 use ledger::text::{escape_markdown, single_line};
 use std::collections::BTreeMap;
@@ -56,13 +59,17 @@ impl Row {
         Self { key, occurred: None, text, tags: Vec::new(), is_minor: false, effect: None }
     }
 
+    fn dated(key: impl ToString, occurred: Occurred, text: String) -> Self {
+        Self { occurred: Some(occurred), ..Self::undated(key, text) }
+    }
+
     fn new(key: impl ToString, at: Micros, text: String) -> Self {
-        Self { occurred: Some(TimeFormat::to_occurred(at)), ..Self::undated(key, text) }
+        Self::dated(key, TimeFormat::to_occurred(at), text)
     }
 
     fn spanning(key: impl ToString, start: Micros, end: Micros, text: String) -> Self {
         let occurred = Occurred { until: Some(end), ..Occurred::point(start, Precision::About) };
-        Self { occurred: Some(occurred), ..Self::undated(key, text) }
+        Self::dated(key, occurred, text)
     }
 
     pub fn at(&self) -> Option<Micros> {
@@ -89,9 +96,9 @@ pub(super) fn propose_rows(state: &State, profile: Profile) -> Proposal<'_> {
         rows.extend(list_scanned_changes(state, &triggers));
         add_causes(state, &mut rows);
         rows.extend(list_approvals(state));
-        rows.extend(list_chosen_periods(state));
     }
     rows.extend(summarize_relapses(state));
+    rows.extend(list_impact_rows(state));
     rows.extend(list_automatic_rows(state));
     number_equal_keys(&mut rows);
     Proposal { rows, omitted }
@@ -129,7 +136,7 @@ struct Selection<'a> {
 }
 
 fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
-    let mut periods = list_impact_periods(state);
+    let mut periods = list_recorded_periods(state);
     if periods.len() > MAX_LISTED_PERIODS {
         periods.clear();
     }
@@ -184,10 +191,11 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
 
 /// One row from the first relapse to the last. `None` while each can have its own.
 fn summarize_relapses(state: &State) -> Option<Row> {
-    let onsets = list_onsets(state);
-    let [_, first, .., last] = onsets.as_slice() else { return None };
-    let text = format!("**{FURTHER_ONSET_LABEL} {} times**", onsets.len() - 1);
-    (onsets.len() > MAX_LISTED_PERIODS).then(|| Row::spanning("relapses", first.at, last.at, text))
+    let periods = list_impact_periods(state);
+    let [_, first, .., last] = periods.as_slice() else { return None };
+    let text = format!("**{FURTHER_ONSET_LABEL} {} times**", periods.len() - 1);
+    let row = Row::spanning("relapses", first.began, last.began, text);
+    (periods.len() > MAX_LISTED_PERIODS).then_some(row)
 }
 
 /// A milestone's entry keeps its row, so that the milestone has one.
@@ -289,7 +297,8 @@ fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
     })?;
     let text = single_line(&StepText::of(state, &step)?.text);
     let key = format!("trigger-{}", trigger.id);
-    Some(Row { tags: tag_trigger(state, step.finding), ..Row::new(key, trigger.at, text) })
+    let row = Row::dated(key, TimeFormat::date_step(state, trigger.at), text);
+    Some(Row { tags: tag_trigger(state, step.finding), ..row })
 }
 
 /// Adds the Cause steps that have a time, unless a row already says the same.
@@ -299,7 +308,7 @@ fn add_causes(state: &State, rows: &mut Vec<Row>) {
             let Some(at) = step.at else { continue };
             let text = quote_step(state, step, &shown);
             let is_same = |row: &Row| {
-                row.at().map(Micros::secs) == Some(at.secs()) && are_alike(&row.text, &text)
+                row.occurred.is_some_and(|time| time.is_at(at)) && are_alike(&row.text, &text)
             };
             if step.role != StepRole::Cause || shown.is_flagged || rows.iter().any(is_same) {
                 continue;
@@ -311,7 +320,7 @@ fn add_causes(state: &State, rows: &mut Vec<Row>) {
             };
             let tags = std::iter::once(role).chain(tag_dispute(state, step.finding)).collect();
             let key = format!("cause-{}", step.finding.map_or(cause.id.into(), AnyId::from));
-            rows.push(Row { tags, ..Row::new(key, at, text) });
+            rows.push(Row { tags, ..Row::dated(key, TimeFormat::date_step(state, at), text) });
         }
     }
 }
@@ -340,14 +349,14 @@ fn list_actions(state: &State, profile: Profile) -> Vec<Row> {
 }
 
 fn list_scanned_changes(state: &State, triggers: &[Trigger]) -> Vec<Row> {
-    let mut changes = list_cited_changes(state);
-    changes.retain(|change| {
-        !triggers.iter().any(|trigger| trigger.is_same_change(state, change.at, &change.text))
+    let changes = list_cited_changes(state).into_iter().filter_map(|change| {
+        let at = change.occurred.find_latest_start();
+        let is_trigger = |trigger: &Trigger| trigger.is_same_change(state, at, &change.text);
+        let is_distinct = !triggers.iter().any(is_trigger);
+        is_distinct
+            .then(|| Row::dated(format!("change-{}", at.secs()), change.occurred, change.text))
     });
-    changes
-        .into_iter()
-        .map(|change| Row::new(format!("change-{}", change.at.secs()), change.at, change.text))
-        .collect()
+    changes.collect()
 }
 
 /// An action that is done has its own row, and nobody reviewed one that was added as a to-do.
@@ -362,33 +371,27 @@ fn list_approvals(state: &State) -> impl Iterator<Item = Row> {
     })
 }
 
-/// Periods that would crowd out the rest share one row.
-fn list_chosen_periods(state: &State) -> Vec<Row> {
-    let describe = |start: Micros, end: Micros, text: String| {
-        Row::spanning(format!("period-{}", start.secs()), start, end, text)
+/// The start, the pauses and the end of the impact, as far as no entry gives them.
+fn list_impact_rows(state: &State) -> Vec<Row> {
+    let impact = Impact::of(state);
+    let describe = |key: &str, label: &str, time: Option<ImpactTime>| {
+        let time = time.filter(|time| !time.has_entry())?;
+        let basis = time.basis.explain().map(|text| format!(" ({text})")).unwrap_or_default();
+        Some(Row::dated(key, time.occurred, format!("**{label}**{basis}")))
     };
-    match state.list_chosen_periods().as_slice() {
-        all @ [first, .., last] if all.len() > MAX_LISTED_PERIODS => {
-            vec![describe(first.start, last.end, format!("**{} periods of impact**", all.len()))]
-        }
-        all => all
-            .iter()
-            .map(|period| describe(period.start, period.end, "**Period of impact**".to_owned()))
-            .collect(),
-    }
+    let start = describe("onset", Milestone::Onset.label(), find_known_start(state, &impact));
+    let periods = &impact.periods;
+    let pauses = periods.iter().zip(periods.iter().skip(1)).filter_map(|(period, next)| {
+        let stop = period.ended.filter(|stop| !impact.date(*stop).has_entry())?;
+        let (key, text) = (format!("pause-{}", stop.secs()), "**The impact paused**".to_owned());
+        (periods.len() <= MAX_LISTED_PERIODS).then(|| Row::spanning(key, stop, next.began, text))
+    });
+    start.into_iter().chain(pauses).chain(describe("impact-end", END_LABEL, impact.end)).collect()
 }
 
-/// The key times that have no entry, and the decisions that changed the incident's status.
+/// An alert that has no entry, and the decisions that changed the incident's status.
 fn list_automatic_rows(state: &State) -> Vec<Row> {
     let mut rows = Vec::new();
-    let [onset, ..] = milestone_times(state);
-    if let Some(at) = find_key_times(state).impact_began
-        && onset.moment.is_none()
-        && state.list_chosen_periods().is_empty()
-    {
-        let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
-        rows.push(Row::new("onset", at, format!("**Impact began**{basis}")));
-    }
     if let Some(alert) = state.find_fired_alert()
         && !state.timeline_entries().any(|entry| entry.occurred.at.secs() == alert.started.secs())
     {

@@ -4,6 +4,7 @@ use evidence::time::Micros;
 use ledger::model::event::{Occurred, Precision};
 use ledger::model::state::State;
 use ledger::rules::incident_start;
+use views::timeline_items::find_time_bounds;
 
 /// Leaves out the day if the whole list is on the day that the report's header gives, and the year
 /// of each time that is in the header's year.
@@ -43,6 +44,11 @@ impl TimeFormat {
             return text;
         }
         text.replace(&self.common_day, "")
+    }
+
+    /// The time of a step, which keeps both bounds if it was taken from one.
+    pub(crate) fn date_step(state: &State, at: Micros) -> Occurred {
+        find_time_bounds(state, at).unwrap_or_else(|| Self::to_occurred(at))
     }
 
     /// A time without a stated precision has seconds, unless it is a whole minute and so was

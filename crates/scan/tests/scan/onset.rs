@@ -59,6 +59,26 @@ fn a_ripple_on_the_alerting_level_is_not_the_onset() {
 }
 
 #[test]
+fn the_onset_is_the_main_rise_unless_the_rule_holds_on_the_shelf_before_it() {
+    let date = |shelf: f64, rule: &str| {
+        let series = build_series(|minute| match minute {
+            ..=38 => 100.0,
+            39..=44 => shelf + f64::from(minute % 2 * 20),
+            _ => 10_100.0,
+        });
+        let threshold = find_threshold(&parse(rule).expect("a rule"));
+        let window = Window { start: at(0), end: at(50) };
+        Onset::estimate_for_rule(&series, window, 0, None, threshold).expect("an onset")
+    };
+    for shelf in [400.0, 590.0, 900.0, 2_000.0] {
+        let onset = date(shelf, "write_ms > 3000");
+        assert_eq!(onset.at, at(44), "{shelf}");
+        assert_eq!(onset.healthy, Some(Window { start: at(26), end: at(36) }), "{shelf}");
+    }
+    assert_eq!(date(2_000.0, "write_ms > 1000").at, at(38));
+}
+
+#[test]
 fn a_dip_is_not_a_recovery() {
     let with_dips = estimate(|minute| f64::from(minute > 40 && minute != 52 && minute != 60));
     assert_eq!(with_dips.map(|onset| onset.ended), Some(None));

@@ -53,7 +53,7 @@ pub struct Present {
     /// The incident's rules. If there are any, they give `outages`, `is_healthy` and `is_failing`.
     #[serde(default)]
     pub lanes: Lanes,
-    /// The metric's level since the rules' last recovery, if the reading reaches back that far.
+    /// The metric's level since it settled after the rules' last recovery, if the reading reaches back that far.
     #[serde(default)]
     pub since_recovery: Option<Level>,
     /// The few worst series, by name. Empty unless the metric has several.
@@ -241,7 +241,7 @@ impl Present {
         self.firing =
             self.lanes.rules.iter().find(|lane| lane.is_opening).and_then(Firing::of_lane);
         self.since_recovery =
-            self.since_recovery.filter(|level| Some(level.window.start) == recovery);
+            self.since_recovery.filter(|level| recovery.is_some_and(|at| at <= level.window.start));
         self.value = self.since_recovery.map(|level| level.value).or(self.value);
     }
 
@@ -358,6 +358,8 @@ impl Present {
         }
         if let Some(recovered) = self.find_recovery() {
             if self.has_rules() && self.since_recovery.is_none() {
+                let range = self.find_mixed_range(recovered).filter(|_| self.range_secs == 0);
+                text.extend(range.map(AveragedRange::to_suffix));
                 return format!("{text}; recovered at about {}", time(recovered));
             }
             text = format!("since about {}", time(recovered));

@@ -5,7 +5,6 @@ use evidence::time::Micros;
 use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use views::duration::StatedDuration;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IncidentListing {
@@ -22,6 +21,7 @@ pub struct IncidentRemarks {
     /// When its status was written.
     pub status_at: Option<Micros>,
     pub overdue_follow_ups: usize,
+    /// Such as `about 6 min`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub duration: Option<StatedDuration>,
+    pub impact_length: Option<String>,
 }

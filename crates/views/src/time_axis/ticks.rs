@@ -1,10 +1,11 @@
-//! The times beneath the axis, and the start of impact, which crosses all its rows.
+//! The times beneath the axis, and the start and the end of the impact, which cross all its rows.
 
 use super::locate;
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Window, Zone};
 use ledger::model::state::State;
-use ledger::rules::{list_impact_periods, onset};
+use ledger::rules::impact::Basis;
+use ledger::rules::{Impact, ImpactTime};
 use safe_html::{Html, format_html};
 
 /// In percent of the axis. It leaves room for a label with seconds or a date.
@@ -27,33 +28,43 @@ pub fn draw_ticks(state: &State, window: Window, is_live: bool, zone: Option<&Zo
         window.start.millis(),
         window.end.millis(),
         ticks.iter().enumerate().map(draw).collect::<Html>(),
-        draw_onset(state, window).unwrap_or_default()
+        draw_impact(&Impact::of(state), window).unwrap_or_default()
     )
 }
 
-/// The line of the first period of impact that begins on the axis. Otherwise, only words say when the
-/// latest one before it began.
-fn draw_onset(state: &State, window: Window) -> Option<Html> {
-    let first = onset(state)?;
-    let starts = list_impact_periods(state).into_iter().map(|period| period.began);
-    let begun: Vec<_> = starts.chain([first]).filter(|began| *began <= window.end).collect();
-    let inside = begun.iter().copied().filter(|began| *began >= window.start).min();
-    let began = inside.or(begun.iter().copied().max())?;
-    let qualifier = match state.qualify_onset() {
-        _ if began != first => " again",
-        Some(_) => " about",
-        None => "",
+/// The lines of the first period that begins on the axis, and of the end. If none begins there, only
+/// words say when the latest one before it began. One label has both times, so that they never overlap.
+fn draw_impact(impact: &Impact, window: Window) -> Option<Html> {
+    let starts = impact.periods.iter().map(|period| period.began);
+    let begun = starts.filter(|began| *began <= window.end);
+    let inside = begun.clone().find(|began| *began >= window.start);
+    let start = impact.date(inside.or(begun.max())?);
+    let class = match inside.map(|at| locate(window, at)) {
+        None => " is-earlier",
+        Some(place) if place > 50.0 => " is-late",
+        Some(_) => "",
     };
-    let (class, time) = match inside.map(|at| locate(window, at)) {
-        None => (" is-earlier", began.short()),
-        Some(place) if place > 50.0 => (" is-late", window.format_time(began)),
-        Some(_) => ("", window.format_time(began)),
+    let is_shown = |time: &ImpactTime| (window.start..=window.end).contains(&time.at());
+    let describe = |time: ImpactTime| {
+        let clock = if is_shown(&time) { window.format_time(time.at()) } else { time.at().short() };
+        let remark = if matches!(time.basis, Basis::RuleEnd(_)) { " with the alert" } else { "" };
+        let basis = time.basis.explain().unwrap_or_default();
+        format_html!("<span title=\"{basis}\">{}{clock}{remark}</span>", time.hedge())
     };
+    let place = |time: ImpactTime| locate(window, time.at()).max(0.0) / 100.0;
+    let again = if Some(start) == impact.start { "" } else { " again" };
+    let ending = impact.end.map(|end| format_html!(", ended {}", describe(end)));
+    let end_line = impact.end.filter(is_shown).map(|end| {
+        format_html!("<p class=\"axis-impact-end\" style=\"--at:{:.4}\"></p>", place(end))
+    });
     Some(format_html!(
-        "<p class=\"axis-onset{class}\" style=\"--at:{:.4}\">\
-         <span title=\"{}\">Impact began{qualifier} {time}</span></p>",
-        locate(window, began).max(0.0) / 100.0,
-        state.qualify_onset().filter(|_| began == first).unwrap_or_default()
+        "<p class=\"axis-onset{class}\" style=\"--at:{:.4}\"><span>Impact began{again} {}{} \
+         <a id=\"axis-impact\" href=\"?dialog=impact\" aria-label=\"Edit the times of the impact\">\
+         Edit</a></span></p>{}",
+        place(start),
+        describe(start),
+        ending.unwrap_or_default(),
+        end_line.unwrap_or_default()
     ))
 }
 

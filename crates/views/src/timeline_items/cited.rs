@@ -2,7 +2,7 @@
 
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::model::event::Cite;
+use ledger::model::event::{Cite, Occurred, Precision};
 use ledger::model::state::{State, TimelineEntry};
 use ledger::rules::alert::RecordedLeads;
 use ledger::text::escape_markdown;
@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 /// A change that the first look found, and that has no timeline entry.
 pub struct CitedChange {
-    pub at: Micros,
+    pub occurred: Occurred,
     /// Markdown, with its citation.
     pub text: String,
 }
@@ -29,6 +29,8 @@ struct StoredView {
 #[derive(Deserialize)]
 struct StoredChange {
     at: Micros,
+    #[serde(default)]
+    uncertainty_secs: i64,
     title: String,
     evidence: Option<EvidenceId>,
     row: Option<u32>,
@@ -46,10 +48,19 @@ pub fn list_cited_changes(state: &State) -> Vec<CitedChange> {
         let mut recorded = of_entries.chain(of_actions.flat_map(|action| &action.cites));
         let is_recorded = recorded.any(|cite| cite.id == evidence.into() && cite.line == Some(row));
         let text = format!("{} ({evidence}:{row})", escape_markdown(&change.title));
+        let occurred = Occurred::first_seen(change.at, change.uncertainty_secs);
         (is_row_cited(state, evidence, row) && !is_recorded)
-            .then_some(CitedChange { at: change.at, text })
+            .then_some(CitedChange { occurred, text })
     };
     leads.view.events.into_iter().filter_map(describe).collect()
+}
+
+/// A step has a single time. If that is only a bound of an entry or a cited change, this gives both.
+pub fn find_time_bounds(state: &State, at: Micros) -> Option<Occurred> {
+    let entries = state.timeline_entries().filter(|entry| !state.is_retracted(entry.id));
+    let changes = list_cited_changes(state).into_iter().map(|change| change.occurred);
+    let mut times = entries.map(|entry| entry.occurred).chain(changes);
+    times.find(|time| time.precision == Precision::Between && time.is_at(at))
 }
 
 /// Whether a finding or a hypothesis cites this row, and neither it nor the evidence is retracted.

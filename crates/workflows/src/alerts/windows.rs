@@ -18,7 +18,7 @@ use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::rules::alert::MIN_SCAN_SECS;
 use ledger::rules::episodes::Lookback;
-use ledger::rules::list_impact_periods;
+use ledger::rules::impact::list_recorded_periods;
 use service_types::changes::Windows;
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
@@ -122,7 +122,7 @@ impl FirstLook {
             return earlier;
         }
         let began =
-            list_impact_periods(&state).last().map_or(self.firing.started, |last| last.began);
+            list_recorded_periods(&state).last().map_or(self.firing.started, |last| last.began);
         if relapse.is_some() {
             // If this cannot be recorded, no scan can be either.
             let note = |state: &State| update_alert(state, |alert| alert.scanned_relapse = relapse);

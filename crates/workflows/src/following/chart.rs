@@ -4,7 +4,8 @@
 //! mitigated or resolved. An alert that fires again also gets its own onset from its episode, and
 //! an alert that had resolved before the incident was opened gets the time of its recovery.
 
-use super::history::BASELINE_SECS;
+use super::history::{Answers, BASELINE_SECS};
+use super::impact_end::find_return;
 use super::{AlertFollower, MAX_DELAY_SECS, may_fail_until};
 use core_services::queries::targets::SourceFacts;
 use core_services::requests::actors::system_caller;
@@ -84,9 +85,10 @@ impl AlertFollower {
         }
         let request = self.plan_history(&state, &work.effect, window)?;
         let known = state.find_fullest_alert_chart().and_then(|id| state.find_run(id));
-        let chosen = state.list_chosen_periods();
+        let began = find_start(&state);
         let is_longer = known.map(|run| run.query.window).is_none_or(|known| {
-            known.end < request.window.end || chosen.iter().any(|period| period.start < known.start)
+            known.end < request.window.end
+                || request.window.start < known.start && began < known.start
         });
         let past =
             state.alert().filter(|alert| alert.recovered.is_none() && state.is_about_past_alert());
@@ -107,6 +109,12 @@ impl AlertFollower {
                 recovered =
                     resolved.and_then(|resolved| find_recovery(&lanes.list_outages(), resolved));
             }
+            let state = self.incidents.state(ledger).await?;
+            let read =
+                move |answers: Answers| find_return(&state, &request, &request.read(&answers));
+            // The chart is stored, and must not be stored again only because it cannot be read now.
+            let found = self.read_stored_history(ledger, runs, read).await.unwrap_or_default();
+            self.record_return(ledger, found).await;
         }
         let derive = |state: &State| {
             let Some(mut alert) = state.alert() else { return Vec::new() };
@@ -127,10 +135,16 @@ fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
     outage.find_recovery().filter(|_| !outage.is_confirmed)
 }
 
+/// Chosen periods can begin before the onset.
+fn find_start(state: &State) -> Micros {
+    let starts = list_impact_periods(state).into_iter().map(|period| period.began);
+    starts.fold(incident_start(state), Micros::min)
+}
+
 /// From the baseline to now, or to the last known time of a fault that is over.
 fn choose_window(state: &State, now: Micros) -> Window {
     let began = incident_start(state);
-    let first = state.list_chosen_periods().first().map_or(began, |first| first.start.min(began));
+    let first = find_start(state);
     let margin_secs = (began.secs() - first.secs()) * MARGIN_PERCENT / 100;
     let start = state.list_lanes().skip_set_aside(first.plus_secs(-BASELINE_SECS - margin_secs));
     if may_fail_until(state, now.plus_secs(-AFTERMATH_SECS)) {

@@ -425,7 +425,7 @@ impl AlertFollower {
     }
 
     /// Most readings change nothing, and then need not wait for the store.
-    async fn record_if_any(
+    pub(super) async fn record_if_any(
         &self,
         ledger: &LedgerId,
         derive: &(dyn Fn(&State) -> Vec<Event> + Sync),

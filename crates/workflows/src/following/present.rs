@@ -1,6 +1,7 @@
 //! Reads a metric's current value, at most once in 15 seconds for each incident.
 
 use super::history::{Answers, Request};
+use super::impact_end::find_return;
 use super::measure::{Setup, choose_better_metric};
 use super::subject::{Reading, Subject};
 use super::{AlertFollower, is_ongoing};
@@ -11,6 +12,7 @@ use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::event::{Direction, Effect};
 use ledger::model::state::State;
+use ledger::rules::Impact;
 use ledger::rules::assessment::Level;
 use ledger::rules::episodes::Lanes;
 use recovery::assessment::MetricHistory;
@@ -94,6 +96,12 @@ impl AlertFollower {
         for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
             *ended = state.date_recovery(&present.lanes, *ended);
         }
+        if let Some(Outage { began, ended: Some(ended) }) = present.outages.last_mut()
+            && let Some(end) =
+                Impact::of(&state).find_observed_end().filter(|end| *began < end.at())
+        {
+            *ended = end.at();
+        }
         // The action may have moved to the metric of another rule, or be about to.
         let metric = present.action.and_then(|id| {
             choose_better_metric(&state, id).or_else(|| Some(Setup::find(&state, id)?.effect))
@@ -118,7 +126,8 @@ impl AlertFollower {
             Some(sponsor) => self.read_lanes(ledger, sponsor).await?,
             None => Lanes::default(),
         };
-        let (state, now) = (&*self.incidents.state(ledger).await?, self.clock.now());
+        let (current, now) = (self.incidents.state(ledger).await?, self.clock.now());
+        let state = &*current;
         let is_measured_now = |setup: &Setup| {
             (setup.after.start..setup.after.end).contains(&now)
                 && name_reading(ledger, &setup.effect) == name_reading(ledger, effect)
@@ -138,11 +147,13 @@ impl AlertFollower {
             }
         };
         let safe = self.results.load_safe_names(ledger, state).await?;
-        compute(ledger, move || {
+        let read = move || {
             let answers = &live.answers;
             let history = request.read(answers);
             live.keep_settled(&history);
-            let mut present = describe(&request, &history, answers, &lanes, now);
+            let found = find_return(&current, &request, &history).filter(|_| !live.is_partial());
+            let returned = found.map(|found| found.returned);
+            let mut present = describe(&request, &history, answers, &lanes, returned, now);
             if live.is_partial() {
                 mark_partial(&mut present);
             } else if let Some((id, setup)) = open {
@@ -153,9 +164,11 @@ impl AlertFollower {
             if !safe.allows_series(&request.plan.values, &answers.values) {
                 withhold_names(&mut present);
             }
-            present
-        })
-        .await
+            (present, found)
+        };
+        let (present, found) = compute(ledger, read).await?;
+        self.record_return(ledger, found).await;
+        Ok(present)
     }
 }
 
@@ -179,11 +192,13 @@ fn withhold_names(present: &mut Present) {
     }
 }
 
+/// `returned` is when the metric was back in its usual range after the last outage.
 fn describe(
     request: &Request,
     history: &MetricHistory,
     answers: &Answers,
     lanes: &Lanes,
+    returned: Option<Micros>,
     now: Micros,
 ) -> Present {
     let condition = history.find_condition(request.reference);
@@ -212,7 +227,9 @@ fn describe(
             Some(_) => history.find_known_end(),
             None => lanes.find_known_end(),
         });
-        present.since_recovery = recovery.filter(|_| present.value.is_some()).and_then(|start| {
+        // One level would misstate a metric that is still on its way back.
+        let settled = recovery.and(returned).or(recovery.filter(|_| last.is_confirmed));
+        present.since_recovery = settled.filter(|_| present.value.is_some()).and_then(|start| {
             Some(Level { value: history.measure_since(start)?, window: Window { start, end: now } })
         });
         let own = lanes.rules.iter().find(|lane| request.rules.contains(&lane.rule));

@@ -5,7 +5,7 @@
 use super::Series;
 use evidence::time::{Micros, Window};
 use ledger::model::event::IncidentState;
-use ledger::rules::{ImpactPeriod, incident_start, list_impact_periods, onset, state_since};
+use ledger::rules::{Impact, ImpactPeriod, ImpactTime, incident_start, onset, state_since};
 use service_types::leaders::Leaders;
 use views::time_axis::join_windows;
 use views::timeline_items::Item;
@@ -52,11 +52,13 @@ impl Series<'_> {
         if marks.is_empty() && data.is_none() && self.leaders.is_none() {
             return None;
         }
+        let impact = Impact::of(state);
+        marks.extend(impact.end.map(ImpactTime::at));
         let outages = self.lanes.lanes.list_outages().into_iter();
         let mut periods: Vec<_> =
             outages.map(|one| ImpactPeriod::new(one.began, one.cleared)).collect();
         if periods.is_empty() {
-            periods = list_impact_periods(state);
+            periods = impact.periods;
         }
         if periods.is_empty() {
             periods.push(ImpactPeriod::new(incident_start(state), None));

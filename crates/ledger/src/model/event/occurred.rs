@@ -21,12 +21,50 @@ impl Occurred {
         Self { at, until: None, open: false, precision }
     }
 
+    /// Something that was first seen `at`, and may have happened up to `uncertainty_secs` earlier.
+    pub fn first_seen(at: Micros, uncertainty_secs: i64) -> Self {
+        if uncertainty_secs <= 0 {
+            return Self::point(at, Precision::Second);
+        }
+        let latest = Micros::from_secs(at.secs());
+        let earliest = Self::point(latest.plus_secs(-uncertainty_secs), Precision::Between);
+        Self { until: Some(latest), ..earliest }
+    }
+
+    pub fn is_exact(self) -> bool {
+        matches!(self.precision, Precision::Second | Precision::Minute)
+    }
+
+    /// The latest time at which an instant can have happened, or a span begun.
+    pub fn find_latest_start(self) -> Micros {
+        self.until.filter(|_| self.precision == Precision::Between).unwrap_or(self.at)
+    }
+
+    /// Whether it is dated to the second of `at`. Either bound of an unknown instant dates it.
+    pub fn is_at(self, at: Micros) -> bool {
+        [self.at, self.find_latest_start()].map(Micros::secs).contains(&at.secs())
+    }
+
+    /// The start of a span, or else the same time.
+    pub(crate) fn to_start(self) -> Self {
+        if self.precision == Precision::Between {
+            self
+        } else {
+            Self::point(self.at, self.precision)
+        }
+    }
+
     /// Whether the seconds are known. This includes seconds that someone typed while leaving the
     /// precision at a minute. A time from the clock is told apart by its fraction of a second.
     pub fn has_seconds(self) -> bool {
         let is_typed = |at: Micros| at.0 % 1_000_000 == 0 && at.secs() % 60 != 0;
-        self.precision == Precision::Second
-            || self.precision == Precision::Minute && is_typed(self.at)
+        match self.precision {
+            Precision::Second => true,
+            Precision::Minute | Precision::Between => {
+                is_typed(self.at) || is_typed(self.find_latest_start())
+            }
+            Precision::Day | Precision::About => false,
+        }
     }
 
     /// Formats in UTC at the known precision, without a zone suffix: `10 Sep 13:18 to 15:49`,
@@ -59,7 +97,7 @@ impl Occurred {
     fn format_with(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
         let format_time = |at: Micros| match self.precision {
             Precision::Second => second(at),
-            Precision::Minute if self.has_seconds() => second(at),
+            Precision::Minute | Precision::Between if self.has_seconds() => second(at),
             Precision::Minute | Precision::Between => minute(at),
             Precision::Day => at.day(),
             Precision::About => format!("about {}", minute(at)),
@@ -318,6 +356,14 @@ mod tests {
             "between 10 Sep 14:10 and 14:20"
         );
         assert_eq!(Occurred { open: true, ..point }.short(), "since 10 Sep 14:10, ongoing");
+    }
+
+    #[test]
+    fn a_time_that_is_only_a_bound_is_given_with_both_its_ends() {
+        let seen = Occurred::first_seen(AT.plus_secs(45), 15);
+        assert_eq!(seen.short(), "between 10 Sep 14:10:30 and 14:10:45");
+        assert_eq!([30, 41, 45].map(|secs| seen.is_at(AT.plus_secs(secs))), [true, false, true]);
+        assert_eq!(Occurred::first_seen(AT, 0).short(), "10 Sep 14:10:00");
     }
 
     #[test]

@@ -64,7 +64,7 @@ pub fn list_triggers(state: &State) -> Vec<Trigger> {
             let words = headline(&row.text.0, MAX_LABEL_CHARS);
             let entry = find_cited_entry(state, step)
                 .filter(|entry| {
-                    entry.occurred.at == at || differ_by_rounding(state, entry.occurred.at, at)
+                    entry.occurred.is_at(at) || differ_by_rounding(state, entry.occurred.at, at)
                 })
                 .or_else(|| find_same_event(state, at, &row.text.0))
                 .or_else(|| find_rounded_change(state, at, &row.text.0));
@@ -106,7 +106,7 @@ fn find_cited_entry<'a>(state: &'a State, step: &Step) -> Option<&'a TimelineEnt
 
 /// An entry in the same second that has similar words, or is the only change in it.
 fn find_same_event<'a>(state: &'a State, at: Micros, text: &str) -> Option<&'a TimelineEntry> {
-    let entries = list_current_entries(state).filter(|entry| entry.occurred.at.secs() == at.secs());
+    let entries = list_current_entries(state).filter(|entry| entry.occurred.is_at(at));
     let entries: Vec<&TimelineEntry> = entries.collect();
     match entries.as_slice() {
         [only] if is_change(state, only) => Some(*only),

@@ -7,7 +7,7 @@ use crate::id::ActionId;
 use crate::model::command::NewIncident;
 use crate::model::event::{IncidentState, SourceMode};
 use crate::model::refusal::Refusal;
-use evidence::time::{Micros, Window};
+use evidence::time::Micros;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum IncidentCommand {
@@ -78,8 +78,8 @@ pub enum IncidentCommand {
 pub enum ResolutionCommand {
     /// An empty list says that no recorded action fixed the incident.
     NameFixes(Vec<ActionId>),
-    /// The periods of impact, oldest first. An empty list leaves them to the timeline.
-    ChoosePeriods(Vec<Window>),
+    /// Corrects when the impact began and ended. A time that is `None` stays as it is.
+    SetImpact { began: Option<Micros>, ended: Option<Micros> },
 }
 
 impl IncidentCommand {
@@ -100,9 +100,7 @@ impl IncidentCommand {
             Self::SetSourceMode { .. } | Self::SetNextStep { .. } | Self::SetUpdateDue { .. } => {
                 Rule::Direct
             }
-            Self::Resolution(
-                ResolutionCommand::NameFixes(_) | ResolutionCommand::ChoosePeriods(_),
-            ) => Rule::Judge,
+            Self::Resolution(_) => Rule::Judge,
         }
     }
 

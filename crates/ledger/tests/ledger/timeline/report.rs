@@ -10,6 +10,7 @@ use ledger::model::command::{
 };
 use ledger::model::event::{
     EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
+    TimelineEvent,
 };
 use ledger::model::publication::{Appendix, restore_edition};
 use ledger::model::webhook::WEBHOOK_LABEL;
@@ -137,16 +138,56 @@ fn a_named_fix_is_no_longer_presumed() {
     assert_eq!(list_durations(&fixture)[3], "Alert to fix: 1 min 5 s");
 }
 
+/// As an earlier release stored it.
+fn store_choice(fixture: &mut Fixture, periods: Vec<Window>) {
+    fixture.append(&person("carla").id, &[TimelineEvent::PeriodsChosen { periods }.into()]);
+}
+
+fn set_impact(fixture: &mut Fixture, began: Option<i64>, ended: Option<i64>) {
+    let (began, ended) = (began.map(after_trigger), ended.map(after_trigger));
+    let command = IncidentCommand::Resolution(ResolutionCommand::SetImpact { began, ended });
+    fixture.execute(&person("carla"), Command::Incident(command));
+}
+
+#[test]
+fn a_person_corrects_periods_that_were_chosen() {
+    let mut fixture = rolled_back(Precision::Second);
+    let window = |start, end| Window { start: after_trigger(start), end: after_trigger(end) };
+    store_choice(&mut fixture, vec![window(242, 300), window(400, 455)]);
+    set_impact(&mut fixture, Some(240), Some(520));
+    assert_eq!(
+        list_impact_periods(&fixture.state),
+        [period(240, Some(300)), period(400, Some(520))]
+    );
+}
+
+#[test]
+fn an_end_can_be_set_earlier_or_later_and_after_a_relapse() {
+    let mut fixture = rolled_back(Precision::Second);
+    for ended in [600, 480, 900] {
+        set_impact(&mut fixture, None, Some(ended));
+        assert_eq!(list_impact_periods(&fixture.state), [period(242, Some(ended))]);
+    }
+    set_status(&mut fixture, IncidentState::Investigating);
+    assert_eq!(find_key_times(&fixture.state).impact_ended, None);
+    set_impact(&mut fixture, None, Some(1_200));
+    assert_eq!(find_key_times(&fixture.state).impact_ended, Some(after_trigger(1_200)));
+}
+
+#[test]
+fn a_change_that_was_only_seen_later_is_listed_before_what_may_have_followed_it() {
+    let mut fixture = Fixture::open();
+    add_entry(&mut fixture, entry_at(41, "The leaders moved"));
+    let seen = Occurred::first_seen(after_trigger(45), 15);
+    add_entry(&mut fixture, NewTimelineEntry::at(seen, "Release 5.9.0"));
+    assert_eq!(list_rows(&fixture), ["Release 5.9.0", "The leaders moved"]);
+}
+
 #[test]
 fn an_alert_after_the_choice_of_periods_is_an_open_point() {
     let mut fixture = rolled_back(Precision::Second);
     let period = Window { start: after_trigger(242), end: after_trigger(455) };
-    fixture.execute(
-        &person("carla"),
-        Command::Incident(IncidentCommand::Resolution(ResolutionCommand::ChoosePeriods(vec![
-            period,
-        ]))),
-    );
+    store_choice(&mut fixture, vec![period]);
     let has_point = |fixture: &Fixture| {
         let (appendices, numbers) = ([Appendix::OpenPoints], NumberPoints::default());
         let report =

@@ -25,11 +25,11 @@ table! {
         .with(shop_requests(steps(0.0, [(-30 * MINUTE, 0.4), (0, 0.2), (270 * MINUTE, 0.0)])))
         .opened_at(5 * HOUR + 30 * MINUTE)
         .measure(5 * HOUR + 30 * MINUTE, partly_fixed(270 * MINUTE)),
-    // The load falls below its threshold of 50 after 44 minutes.
+    // The load falls below its threshold of 50 after 44 minutes, and is back at its usual 5 after 45.
     a_steady_fall_gets_the_credit_for_its_ending:
         load(ramp([(-30 * MINUTE, 5.0), (-30 * MINUTE, 2030.0), (0, 2030.0), (45 * MINUTE, 5.0)]))
             .measure(NOW, [Verdict(StillFailing)])
-            .read(HOUR, Expect::fixed(near(44 * MINUTE, TOLERANCE_SECS))),
+            .read(HOUR, fixed_after_a_fall(44 * MINUTE, 45 * MINUTE)),
     a_swing_that_is_usual_within_the_outage: load(|at| match at.div_euclid(10 * MINUTE) {
         ..-11 => 30.0,
         period if period % 2 == 0 => 67.5,
@@ -61,6 +61,13 @@ fn load(value: impl Fn(i64) -> f64 + 'static) -> Case {
 }
 
 /// The incident is over, but the action only lessened its fault.
+/// The verdict dates the end of the failure, and the incident the return to the usual level.
+fn fixed_after_a_fall(stopped: i64, returned: i64) -> Vec<Expect> {
+    let stop = Expect::RecoveredAt(near(stopped, TOLERANCE_SECS));
+    let credit = vec![Verdict(Recovered), stop, Expect::Lasting];
+    [Expect::over(near(returned, TOLERANCE_SECS)), credit].concat()
+}
+
 fn partly_fixed(end: i64) -> Vec<Expect> {
     [Expect::over(near(end, TOLERANCE_SECS)), vec![Verdict(StillFailing)]].concat()
 }

@@ -4,6 +4,9 @@
 //! [`evidence::reading::onset`] dates it. It also finds a healthy time to compare with: the latest interval
 //! before the onset in which the series was normal, and no more alerts fired than usual.
 //!
+//! The onset is that of the main rise. A small rise that levels off before it, on a *shelf* that the
+//! rule tolerates, is no impact, but neither is it healthy.
+//!
 //! For example, a latency is normal from 13:10 and rises at 14:00. Three other alerts fired from 13:52
 //! to 13:56. The interval after them is too short, so the healthy time is 13:40 to 13:50.
 
@@ -12,6 +15,7 @@ use evidence::reading::onset::{Levels, MIN_RECOVERY_SECS, Sample};
 use evidence::reading::{Point, Series};
 use evidence::time::{Micros, Window};
 use evidence::values::statistics::median;
+use std::ops::Range;
 
 /// A longer gap divides a series into runs. Prometheus forgets a series after this time.
 const MAX_GAP_SECS: i64 = 300;
@@ -26,6 +30,9 @@ const MAX_EARLY_NOISE: f64 = 0.25;
 const UNHEALTHY_SHARE: f64 = 0.1;
 /// A series that moves by less than this share of its value stays at one level.
 const ONE_LEVEL_SHARE: f64 = 0.25;
+/// A shelf lies between these shares of the way. A lower one does not show on a chart, and a higher one
+/// is part of the main rise.
+const SHELF_SHARES: Range<f64> = 0.02..0.25;
 /// A change of at most this share of an earlier one is not a change of its own.
 const RIPPLE_SHARE: f64 = 0.1;
 /// A series must move this many times faster after an early onset than before it. A steady climb
@@ -68,11 +75,9 @@ impl Onset {
         firing: Option<&Series>,
         threshold: Option<Threshold>,
     ) -> Option<Self> {
-        let onset = Self::estimate_among_alerts(series, window, hidden_secs, firing);
-        let Some(Threshold { value: limit, fires_below, .. }) = threshold else { return onset };
-        let is_failing = |point: &Point| {
-            if fires_below { point.value.value() < limit } else { point.value.value() > limit }
-        };
+        let onset = Self::estimate_among_alerts(series, window, hidden_secs, firing, threshold);
+        let Some(limit) = threshold else { return onset };
+        let is_failing = |point: &Point| is_beyond(limit, point.value.value());
         let points = series.points.split(|point| point.at > window.end).next()?;
         let is_in_episode =
             |onset: Self| points.iter().any(|point| point.at == onset.at && is_failing(point));
@@ -85,7 +90,8 @@ impl Onset {
         };
         let mut later = series.clone();
         later.points.retain(|point| point.at >= start);
-        Self::estimate_among_alerts(&later, Window { start, ..window }, hidden_secs, firing)
+        let window = Window { start, ..window };
+        Self::estimate_among_alerts(&later, window, hidden_secs, firing, threshold)
     }
 
     /// `firing` counts the alerts at the times of the series. The healthy time avoids an unusual number
@@ -95,6 +101,7 @@ impl Onset {
         window: Window,
         hidden_secs: i64,
         firing: Option<&Series>,
+        threshold: Option<Threshold>,
     ) -> Option<Self> {
         let all: Vec<Sample> = (series.points.iter())
             .map(|point| Sample { at: point.at, value: point.value.value() })
@@ -131,18 +138,61 @@ impl Onset {
                 ended: None,
             });
         };
-        let before = samples.get(..=last_normal)?;
+        let shelf = find_shelf(samples, levels)
+            .filter(|shelf| threshold.is_none_or(|limit| !is_beyond(limit, shelf.level)));
+        let foot = samples.get(shelf.map_or(last_normal, |shelf| shelf.last.max(last_normal)))?;
+        let before =
+            samples.get(..shelf.map_or(usize::MAX, |shelf| shelf.first).min(last_normal + 1))?;
         let troubled = firing.map(|firing| list_troubled_times(before, firing)).unwrap_or_default();
         let margin_secs = hidden_secs.max(MARGIN_SECS);
         Some(Self {
-            at: before.last()?.at,
+            at: foot.at,
             has_risen: Some(levels.rise() > 0.0),
-            is_from_zero: before.last()?.value == 0.0,
+            is_from_zero: foot.value == 0.0,
             healthy: find_healthy_time(before, levels, margin_secs, &troubled)
                 .or_else(|| find_healthy_time(before, levels, margin_secs, &[])),
             ended: find_recovery(later, levels),
         })
     }
+}
+
+fn is_beyond(threshold: Threshold, value: f64) -> bool {
+    if threshold.fires_below { value < threshold.value } else { value > threshold.value }
+}
+
+/// A level between the normal one and the main rise, and the positions of its samples.
+#[derive(Clone, Copy)]
+struct Shelf {
+    level: f64,
+    first: usize,
+    last: usize,
+}
+
+/// `None` unless the series was level, and above its noise, in the minutes before its main rise.
+fn find_shelf(samples: &[Sample], levels: Levels) -> Option<Shelf> {
+    let find_foot = |levels: Levels, samples: &[Sample]| {
+        levels.find_transition(samples, samples.len().checked_sub(1)?)?.start.checked_sub(1)
+    };
+    let mut coarse = levels;
+    coarse.noise = SHELF_SHARES.end;
+    let lead_in = samples.get(..=find_foot(coarse, samples)?)?;
+    let since = lead_in.last()?.at.plus_secs(-MIN_RECOVERY_SECS);
+    let start = lead_in.partition_point(|sample| sample.at < since);
+    let flat = lead_in.get(start..)?;
+    let own = Levels::measure(flat, levels.changed)?;
+    let height = levels.to_progress(own.normal);
+    let (earlier, later) = flat.split_at(flat.len() / 2);
+    let measure_height = |half: &[Sample]| Some(levels.to_progress(find_median(half)?));
+    let is_level = is_one_level(measure_height(earlier)?, measure_height(later)?);
+    if !is_level || !SHELF_SHARES.contains(&height) || height <= levels.noise {
+        return None;
+    }
+    let is_normal = |sample: &Sample| levels.to_progress(sample.value) < height / 2.0;
+    Some(Shelf {
+        level: own.normal,
+        first: lead_in.iter().rposition(is_normal)? + 1,
+        last: start + find_foot(own, samples.get(start..)?)?,
+    })
 }
 
 /// The runs between long gaps. A series that appeared within the window exists only while

@@ -29,14 +29,15 @@ pub(super) fn add_entries(state: &State, window: Window, changes: &mut Vec<Event
     let mut entries = Vec::new();
     for entry in state.moments.values().filter(|entry| !state.fallen.contains_key(&entry.id.into()))
     {
-        let at = entry.occurred.at;
+        let at = entry.occurred.find_latest_start();
         let original = state.find_original(entry.id);
         let is_change = (state.entry_type(entry.id))
             .map_or(entry.kind == TimelineEntryKind::Change, |entry_type| {
                 entry_type == EntryType::Change
             });
-        let earlier = entry.earlier.iter().map(|(_, occurred, text)| (occurred.at, text));
-        let versions = earlier.chain([(at, &entry.text)]).collect();
+        let earlier = entry.earlier.iter().map(|(_, occurred, text)| (*occurred, text));
+        let all = earlier.chain([(entry.occurred, &entry.text)]);
+        let versions = all.map(|(occurred, text)| (occurred.find_latest_start(), text)).collect();
         let record = Record { cites: &entry.cites, versions };
         let mut is_linked = false;
         for change in changes.iter_mut().filter(|change| record.is_made_from(change)) {
@@ -51,6 +52,7 @@ pub(super) fn add_entries(state: &State, window: Window, changes: &mut Vec<Event
             entries.push(Event {
                 kind: EventKind::Timeline,
                 at,
+                uncertainty_secs: at.secs() - entry.occurred.at.secs(),
                 title: truncate(first_line, MAX_TITLE_BYTES).to_owned(),
                 entry: Some(entry.id),
                 ..Event::default()
