@@ -36,8 +36,8 @@ test("a found change is recorded once, with its row as evidence, and not by a re
   assert.deepEqual(added.map(({ cites }) => cites.map(({ id, line }) => `${id}:${line}`)), [[deploy.cite]]);
   const [{ id, text, occurred }] = added;
   assert.match(text, /^pricing 3\.5\.0 deployed, replacing .?3\.4\.0/);
-  const delay = occurred.at / 1000 - RELEASED;
-  assert.ok(delay >= 0 && delay <= deploy.uncertainty_secs * 1000, `recorded ${delay} ms after the release`);
+  assert.deepEqual([occurred.precision, (occurred.until - occurred.at) / 1e6], ["between", deploy.uncertainty_secs]);
+  assert.ok(occurred.at / 1000 <= RELEASED && RELEASED <= occurred.until / 1000, `${JSON.stringify(occurred)} should bound the release`);
   assert.deepEqual((await listMarks()).map((mark) => [mark.includes("is-found"), mark.match(/data-item="(.*?)"/)?.[1]]), [[false, id]]);
 
   await assert.rejects(lead.send("record-change", fields), /422.*already on the timeline/);

@@ -1,8 +1,10 @@
-// An impact with several periods, and an incident that is entered afterwards.
+// An impact with several periods, its correction, and an incident that is entered afterwards.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
+import { FAULT, toTime } from "../support/alerts.mjs";
+import { openRecurring } from "../support/recurring.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 const FIRST = { at: "2021-04-07 08:00", until: "2021-04-07 08:10", text: "No tickets are sold", milestone: "onset" };
@@ -93,4 +95,42 @@ test("a status can be given its time", async () => {
   assert.match(report, /Impact until resolved/);
   assert.match(report, /30 min/);
   assert.doesNotMatch(report, /As stated at|Marked as resolved/);
+});
+
+const HOUR = 3600;
+
+/** Three episodes of ten minutes, an hour apart, whose impact began two minutes before the first alert. */
+async function openWaves(name) {
+  const api = restClient(server.address, token, "");
+  const slug = await openRecurring(api, name, [0, 1, 2].map((hour) => [FAULT + hour * HOUR, FAULT + hour * HOUR + 600]));
+  const setImpact = (name, secs, endpoint = "set-impact") => server.ada.send(endpoint, { slug, [`impact[${name}]`]: toTime(secs) });
+  await setImpact("began", FAULT - 120);
+  return { slug, setImpact, exportReport: () => api.call(`/incidents/${slug}/exports/post-mortem?format=markdown`) };
+}
+
+test("without a metric, the impact ends with its alert and says so, and its pauses do not count", async () => {
+  const { setImpact, exportReport } = await openWaves("Waves");
+  const report = await exportReport();
+  assert.match(report, /about 32 min in 3 periods/);
+  assert.match(report, /about [\d:]+ · \*\*Impact ended\*\* \\?\(when the alert cleared/);
+  await setImpact("ended", FAULT + 2 * HOUR + 900);
+  assert.match(await exportReport(), /about 37 min in 3 periods/);
+  await setImpact("began", FAULT + HOUR - 60);
+  assert.match(await exportReport(), /about 26 min in 2 periods/);
+});
+
+test("a time that cannot be right is refused", async () => {
+  const { setImpact, exportReport } = await openWaves("Refused");
+  await assert.rejects(setImpact("ended", FAULT - HOUR), /must end after its start/);
+  await assert.rejects(setImpact("began", FAULT + 3 * HOUR), /must end after its start/);
+  await assert.rejects(setImpact("ended", FAULT + HOUR), /began again/);
+  await assert.rejects(setImpact("ended", Date.now() / 1000 + HOUR), /future/);
+  assert.match(await exportReport(), /about 32 min in 3 periods/);
+});
+
+test("an end replaces none that was set after its dialog opened", async () => {
+  const { slug, setImpact } = await openWaves("Overtaken");
+  const [, endpoint] = (await (await server.ada.get(`/i/${slug}?dialog=impact`)).text()).match(/action="\/rpc\/(set-impact\?base=\d+)"/);
+  await setImpact("ended", FAULT + 2 * HOUR + 900);
+  await assert.rejects(setImpact("ended", FAULT + 2 * HOUR + 700, endpoint), /Ada changed the details of M-/);
 });

@@ -42,7 +42,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await recordAction("Clear the cache");
   await see(/Last action, at [\d:]+: Clear the cache\s*No effect.*of 10 min measured/s);
   assert.match((await call("/briefing")).alert.now, /^(49|50|51)(\.\d)?% over the last 10 s/);
-  assert.equal(await card.getByRole("button", { name: /Record recovery/ }).count(), 0);
+  assert.doesNotMatch(await card.innerText(), /, ended/);
 
   const fixed = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back to 1.0.0", fixed);
@@ -53,9 +53,8 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   assert.match((await call("/briefing")).alert.now, /^0% since/);
   assert.match((await call("/briefing")).actions.latest[0].effect_summary, /^Recovered/);
   assert.deepEqual(await findBarriers(page), []);
-  assert.equal((await call("")).status, "investigating", "nothing is recorded until a person chooses");
-  await card.getByRole("button", { name: /Record recovery/ }).click();
-  await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
+  assert.equal((await call("")).status, "investigating", "only a person changes the status");
+  await see(/, ended about [\d:]+ Edit/);
   // The dialog that resolves the incident asks for what the drafts would say.
   await page.getByRole("region", { name: "Summary" }).getByRole("link", { name: "Resolve incident" }).waitFor();
   assert.equal(await page.getByRole("button", { name: /^Accept/ }).count(), 0);
@@ -87,12 +86,13 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   const fixedAgain = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back again", fixedAgain);
   await see(/0% since.*Last action, at [\d:]+: Roll back again\s*Recovered/s);
-  await card.getByRole("button", { name: /Record recovery/ }).click();
-  await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
+  await see(/, ended about [\d:]+ Edit/);
   await hear(/the effect of A-3.*\nRecovered/);
   await call("/status", { status: "resolved", reason: "The release is withdrawn." });
-  const times = (await call("/timeline")).items.filter(({ text }) => /^The (alert's )?metric /.test(text)).map((entry) => entry.occurred_at).sort();
-  assert.deepEqual([fixed, brokenAgain, fixedAgain].map((secs, index) => isNear(times[index], secs)), [true, true, true], times.join());
+  const relapse = (await call("/timeline")).items.find(({ text }) => text.startsWith("The alert's metric "));
+  assert.ok(isNear(relapse.occurred_at, brokenAgain), relapse.occurred_at);
+  const [, ended] = (await (await site.ada.get(`/i/${slug}?dialog=impact`)).text()).match(/name="impact\[shown_ended\]" value="(.*?)"/);
+  assert.ok(isNear(`${ended} UTC`, fixedAgain), ended);
   assert.ok(isNear((await call("")).onset, broken));
 
   const { evidence } = await site.loadState(slug);

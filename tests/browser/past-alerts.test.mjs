@@ -73,9 +73,9 @@ test("one click after creating the account shows a past outage's leads and its r
     await investigateBookings(page).press("Enter");
     await page.waitForURL("**/i/*");
     await waitForLeads(page, bookings);
-    const recovery = await region(page, "Timeline").getByText(/recovered at about/).innerText();
-    const minute = Date.parse(`2026-12-30T${recovery.match(/recovered at about 30 Dec (\d\d:\d\d)/)[1]}Z`);
-    // The rule's rate lags by up to its range of a minute, and the time is shown without seconds.
+    const recovery = await region(page, "Timeline").getByText(/, ended/).innerText();
+    const minute = Date.parse(`2026-12-30T${recovery.match(/ended about (\d\d:\d\d)/)[1]}Z`);
+    // The rule's rate lags by up to its range of a minute, and the seconds are left out.
     assert.ok(Math.abs(minute - Date.parse(bookings.end)) <= 90_000, recovery);
 
     const incident = page.url();

@@ -6,7 +6,7 @@ import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
 import { buildGroup, describeSource, startAlertServer, toTime } from "../support/alerts.mjs";
-import { loadRoom, readNow } from "../support/room.mjs";
+import { loadRoom, readNow, readParts } from "../support/room.mjs";
 
 /** Every fault begins at 08:00. */
 const ONSET = Date.parse("2026-04-07T08:00:00Z") / 1000;
@@ -129,7 +129,7 @@ describe("an incident from a notification", () => {
   });
 });
 
-test("a past alert shows its outage and offers to record the recovery", async () => {
+test("a past alert shows its outage and its end", async () => {
   const generatorURL = `/graph?g0.expr=${encodeURIComponent("depth > 100")}`;
   const past = { status: "resolved", labels: { alertname: "Backlog", queue: "mail" }, startsAt: toTime(ONSET + 300), endsAt: toTime(ONSET + 1560), generatorURL };
   const fields = { title: "Last week", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", private: "false" };
@@ -138,13 +138,10 @@ test("a past alert shows its outage and offers to record the recovery", async ()
   const call = (path) => site.api.call(`/incidents/${slug}${path}`);
   assert.deepEqual((await call("/timeline")).items.map((entry) => [entry.occurred_at, entry.ended_at]), [["2026-04-07T08:05:00Z", "2026-04-07T08:26:00Z"]]);
 
-  const screen = await until("the recovery", () => loadScreen(slug).then((found) => found.offers.length > 0 && found));
-  assert.match(screen.offers.map(({ label }) => label).join(), /^Record recovery at 7 Apr 08:25:\d\d$/);
-  assert.match(readNow(screen), /Cleared at 7 Apr 08:26:\d\d The metric recovered at about 7 Apr 08:25/);
+  const hasEnd = (found) => /ended about 08:25:\d\d Edit/.test(readParts(found.axis, "axis-onset"));
+  const screen = await until("the end of the impact", () => loadScreen(slug).then((found) => hasEnd(found) && found));
+  assert.match(readNow(screen), /Cleared at 7 Apr 08:26:\d\d/);
   assert.doesNotMatch(readNow(screen), /Firing|No current value/);
   const { alert } = await call("/briefing");
   assert.ok(alert.worst === "500, up from 3" && alert.worst_until >= "2026-04-07T08:35:00Z" && !alert.now, JSON.stringify(alert));
-
-  await site.ada.send("save-entry", { slug, ...Object.fromEntries(screen.offers[0].fields) });
-  assert.deepEqual((await loadScreen(slug)).offers, []);
 });

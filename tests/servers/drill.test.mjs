@@ -33,6 +33,15 @@ test("the button returns to the open drill, also on a double click and after a r
   assert.equal(stranger.status, 404);
 });
 
+test("the impact begins with the jump, five minutes before the page, and not with the small rise before it", async (context) => {
+  const drill = await (await startDrillServer(context)).enter();
+  await drill.waitForFirstLook();
+  const state = await drill.loadState();
+  const leadSecs = (listAlerts(state)[0].occurred.at - state.incident.onset) / 1e6;
+  // The onset is the last sample before the jump.
+  assert.ok(leadSecs >= 300 && leadSecs <= 330, `${leadSecs} s`);
+});
+
 test("the scope of a lag names its topic once", async (context) => {
   const drill = await (await startDrillServer(context)).enter();
   await drill.waitForFirstLook();

@@ -32,9 +32,9 @@ test("two close actions are offered, judged and reported together", async (conte
     assert.equal((await incident.loadEffect("A-2")).outcome, "inconclusive");
   });
 
-  await context.test("the time to mitigate runs to the fix, and not to the click", async () => {
+  await context.test("the impact lasts until the metric recovered, and not until the click", async () => {
     await ada.send("resolve-with-fixes", { slug, summary: "It ended.", "answers[fixes][0]": "A-2", "answers[fixes][1]": "A-3" });
-    assert.match(await read(`/i/${slug}`), /Time to mitigate <\/span>(about )?(19|20) min/);
+    assert.match(await read(`/i/${slug}`), /Impact lasted <\/span>about 20 min/);
   });
 
   await context.test("named as the fix, they share one verdict", async () => {
