@@ -103,7 +103,7 @@ export const TUTORIAL = {
   async "Fix it"(you, clock) {
     await carryOut(you, clock, "Stop the replication job", "Recovered");
     const timeline = you.main.getByRole("region", { name: "Timeline", exact: true });
-    await you.see("Record recovery", timeline);
+    await you.see(", ended", timeline);
     await you.see("Recovered", timeline.getByRole("region", { name: "Last action" }));
     await you.takePicture("measured-fix", timeline);
   },
