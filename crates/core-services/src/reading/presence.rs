@@ -58,7 +58,7 @@ impl IncidentReader {
         if others.is_empty() {
             return Ok(open);
         }
-        let names = self.access.visible_names(session, &state).await?;
+        let names = self.access.visible_names(session, &ledger, &state).await?;
         for Tab { owner, sections, .. } in others {
             // A guest does not learn the name of somebody who has not taken part yet.
             let colleague = find_name(&names, &owner).unwrap_or_else(|| "Somebody".to_owned());

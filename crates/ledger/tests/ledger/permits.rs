@@ -638,9 +638,10 @@ fn list_edits(me: &ActorId) -> Vec<(Command, &'static str)> {
             PEOPLE,
         ),
         (
-            Command::Incident(IncidentCommand::Resolution(ResolutionCommand::ChoosePeriods(
-                Vec::new(),
-            ))),
+            Command::Incident(IncidentCommand::Resolution(ResolutionCommand::SetImpact {
+                began: None,
+                ended: None,
+            })),
             PEOPLE,
         ),
         (Command::Alert(set_aside), PEOPLE),
