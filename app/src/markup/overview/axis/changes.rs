@@ -57,7 +57,7 @@ fn is_recorded(state: &State, change: &Event) -> bool {
 /// Whether the entry records the change. A later scan has other evidence, so an entry also counts if
 /// it has the time and the words.
 pub(crate) fn is_entry_of(entry: &TimelineEntry, change: &Event) -> bool {
-    let is_same_time = entry.occurred.at.secs() == change.at.secs();
+    let is_same_time = entry.occurred.is_at(change.at);
     change.entry == Some(entry.id)
         || cites_row(&entry.cites, change)
         || is_same_time && are_alike(&entry.text, &name_event(change))
