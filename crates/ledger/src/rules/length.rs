@@ -25,7 +25,7 @@ pub struct Length {
 /// The sum of the periods of impact. `None` unless its start is known, and every period has a length.
 pub fn measure_impact(state: &State) -> Option<Length> {
     let impact = Impact::of(state);
-    find_known_start(state, &impact)?;
+    impact.end.and(find_known_start(state, &impact))?;
     let mut total = Length { secs: 0, is_exact: true };
     for period in &impact.periods {
         let Window { start, end } = period.to_window()?;

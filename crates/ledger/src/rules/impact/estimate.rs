@@ -125,8 +125,9 @@ impl Impact {
         let mut recorded = std::mem::take(&mut self.periods);
         self.skip_set_aside(&lanes, &mut recorded);
         let chosen_at = state.find_period_choice().map(|choice| choice.stamp.at);
+        let onsets = list_onsets(state);
         let is_given = |period: &ImpactPeriod| {
-            let mut spans = list_onsets(state).into_iter().filter(|onset| onset.until.is_some());
+            let mut spans = onsets.iter().filter(|onset| onset.until.is_some());
             Some(period.began) <= chosen_at || spans.any(|onset| onset.at == period.began)
         };
         let next_starts = recorded.iter().skip(1).map(|next| Some(next.began)).chain([None]);
