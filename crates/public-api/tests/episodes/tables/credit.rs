@@ -60,7 +60,6 @@ fn load(value: impl Fn(i64) -> f64 + 'static) -> Case {
     act_on_shop(Rule::new("belt_load > 50")).with(shop_gauge("belt_load", value))
 }
 
-/// The incident is over, but the action only lessened its fault.
 /// The verdict dates the end of the failure, and the incident the return to the usual level.
 fn fixed_after_a_fall(stopped: i64, returned: i64) -> Vec<Expect> {
     let stop = Expect::RecoveredAt(near(stopped, TOLERANCE_SECS));
@@ -68,6 +67,7 @@ fn fixed_after_a_fall(stopped: i64, returned: i64) -> Vec<Expect> {
     [Expect::over(near(returned, TOLERANCE_SECS)), credit].concat()
 }
 
+/// The incident is over, but the action only lessened its fault.
 fn partly_fixed(end: i64) -> Vec<Expect> {
     [Expect::over(near(end, TOLERANCE_SECS)), vec![Verdict(StillFailing)]].concat()
 }
