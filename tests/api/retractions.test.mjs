@@ -98,7 +98,7 @@ test("an action that was approved before the retraction returns to the banner un
   await retract();
   const overview = await readPage("");
   assert.match(readBanner(overview), /To do: Restart the broker.*Depends on a retracted claim: “A broker/);
-  assert.match(readPart(overview, "Ben does", "</section>"), /Depends on a retracted claim/);
+  assert.match(readPart(overview, 'aria-label="Summary"', "</section>"), /Next step\s*Out of date: Depends on a retracted claim.*Ben does/s);
   await send("affirm-claims", { claims: "A-1 H-1", why: "The broker is still down." });
   assert.doesNotMatch(await readPage(""), /aria-label="Decisions"/);
 });

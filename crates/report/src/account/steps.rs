@@ -149,18 +149,20 @@ impl<'a> StepWriter<'a> {
             let position = story.iter().position(|later| later.at > at).unwrap_or(story.len());
             story.insert(position, OrderedStep { step, at });
         }
-        let steps = Content::Steps(story.into_iter().map(|ordered| ordered.step).collect());
-        std::iter::once(steps).chain(count_others(others.len(), LINKED)).collect()
+        let steps: Vec<ReportStep> = story.into_iter().map(|ordered| ordered.step).collect();
+        let steps = (!steps.is_empty()).then_some(Content::Steps(steps));
+        steps.into_iter().chain(count_others(others.len(), LINKED)).collect()
     }
 
     fn list_written_steps(&mut self, cause: &Hypothesis, format: &TimeFormat) -> Vec<OrderedStep> {
         let state = self.state;
-        let (own, shown) = (state.steps(cause.id), list_shown_steps(state, cause.id));
+        let shown = list_shown_steps(state, cause.id);
         let rows = list_steps(state, cause);
         let mut steps = Vec::new();
         for (step, row) in shown.iter().zip(&rows).filter(|(_, row)| !row.is_retracted) {
             if let Some(finding) = step.finding.and_then(|id| state.findings.get(&id))
-                && !own.contains(step)
+                && step.role == StepRole::Impact
+                && step.text.is_empty()
                 && !state.predates_editor()
                 && quotes_as_impact(state, finding)
             {
