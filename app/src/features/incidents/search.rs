@@ -119,9 +119,11 @@ fn describe_hit(hit: &Hit, words: &[String]) -> AnyView {
     let outcome =
         chip.and_then(|chip| chip.shown.clone()).map(|shown| view! { <OutcomeBadge shown/> });
     let mark = name.map(|name| view! { " " <span class="chip">{name}</span> });
+    // The router would scroll to the section before the report has loaded.
+    let rel = hit.section.is_some().then_some("external");
     view! {
         <div class="stack tight grow">
-            <a href=href>{text} {mark}</a>
+            <a href=href rel=rel>{text} {mark}</a>
             {excerpt}
             <div class="cluster">
                 {status.map_or_else(warning, status_badge)} {outcome}
