@@ -22,7 +22,7 @@ test("the impact ends when the backlog is gone, and every page follows a correct
   await replay.playUntil(at("18:19:00"));
   const [{ ada }, slug] = [replay.server, incident.slug()];
   const read = async (path) => (await ada.get(path)).text();
-  const loadReport = (profile = "internal") => incident.call(`/exports/post-mortem?format=markdown&profile=${profile}`);
+  const loadReport = (audience = "internal") => incident.call(`/exports/post-mortem?format=markdown&audience=${audience}`);
   const loadAxis = async () => readParts((await incident.loadFirstScreen()).axis, "axis-onset");
   async function loadFields() {
     const inputs = (await read(`/i/${slug}?dialog=impact`)).match(/<input [^>]*name="impact\[[^>]*>/g);

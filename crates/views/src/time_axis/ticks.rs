@@ -39,11 +39,7 @@ fn draw_impact(impact: &Impact, window: Window) -> Option<Html> {
     let begun = starts.filter(|began| *began <= window.end);
     let inside = begun.clone().find(|began| *began >= window.start);
     let start = impact.date(inside.or(begun.max())?);
-    let class = match inside.map(|at| locate(window, at)) {
-        None => " is-earlier",
-        Some(place) if place > 50.0 => " is-late",
-        Some(_) => "",
-    };
+    let class = if inside.is_some() { "" } else { " is-earlier" };
     let is_shown = |time: &ImpactTime| (window.start..=window.end).contains(&time.at());
     let describe = |time: ImpactTime| {
         let clock = if is_shown(&time) { window.format_time(time.at()) } else { time.at().short() };
