@@ -164,6 +164,9 @@ test("a reviewer makes a remark, comments and approves, and the author sees each
   await link(ada, "Ask for review").click();
   await submitDialog(dialog(ada), "Ask");
   await ada.getByText("Waiting for a review by Ben.").waitFor();
+  // The request does not cover a later instruction.
+  await send("write-paragraph", { text: "@Ben please leave the impact alone." });
+  await ben.getByRole("region", { name: "For you" }).getByText("please leave the impact alone.").waitFor();
   await chooseFromMenu(ben, "Actions for Summary", "Suggest a change");
   await ben.getByRole("textbox", { name: "Remark" }).fill("Say why.");
   await save(ben);

@@ -20,7 +20,7 @@ use report::draft::{DraftSection, DraftSuggestion, FlaggedSentence};
 pub(super) fn draw_notes(sheet: Sheet<'_>, section: &DraftSection) -> Html {
     html! {
         @if let Some(stamp) = sheet.state.find_last_writing(&section.key) {
-            p class="meta" { "Last written by " (sheet.name(&stamp.by)) " on " (stamp.at.day_time()) " UTC" }
+            p class="meta" { "Last written by " (sheet.name(&stamp.by)) " on " (stamp.at.short()) " UTC" }
         }
         (ask_for_decision(sheet.state, section).unwrap_or_default())
         @for flag in &section.flags { (draw_flag(sheet, section, flag)) }

@@ -19,7 +19,7 @@ pub(super) fn draw_reviews(sheet: Sheet<'_>) -> Html {
 }
 
 fn draw_request(sheet: Sheet<'_>, request: &Stamped<ActorId>) -> Html {
-    let (author, time) = (sheet.name(&request.stamp.by), request.stamp.at.day_time());
+    let (author, time) = (sheet.name(&request.stamp.by), request.stamp.at.short());
     if request.value != *sheet.viewer {
         let reviewer = sheet.name(&request.value);
         let text = format!("Waiting for a review by {reviewer}. {author} asked on {time} UTC.");
@@ -39,7 +39,7 @@ fn draw_review(sheet: Sheet<'_>, review: &Review, is_asked: bool) -> Html {
     let content = html! {
         p {
             b { (sheet.name(&stamp.by)) @if *is_approved { " approved" } @else { " commented on" } " the report" }
-            " on " (stamp.at.day_time()) " UTC."
+            " on " (stamp.at.short()) " UTC."
             @match changed {
                 Some(LaterChange::Report) => { " It has been edited since." }
                 Some(LaterChange::Record) => { " The incident’s record has changed since." }
