@@ -391,7 +391,7 @@ step("the other engineer is warned before linking a trigger and a cause to H-2",
   }
 
   await expectText(region(ada, "Contradiction about H-2"), [CONFLICT, /Finding by Lena/, CAUSE, WEAK_RESULT]);
-  await expectText(region(wall, "Contradiction about H-2"), [/support .*, which was ruled out/]);
+  await expectText(region(wall, "Contradiction about H-2"), [CONFLICT, CAUSE]);
   await expectInboxes({ onAdasPage: [[CONFLICT, CAUSE]] });
 });
 
@@ -425,7 +425,7 @@ step("an inconclusive answer starts with that verdict", async () => {
     await complete(page, { fill: { Answer: SECOND_ANSWER }, check: "inconclusive", submit: "Answer" });
   });
 
-  await expectInboxes({ forAda: [[`Inconclusive for “${TRIGGER}”`, `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
+  await expectInboxes({ forAda: [[`Inconclusive for “${TRIGGER}”`, `${MAX}: ${SECOND_ANSWER}`, "The answer is a statement, without evidence.", `Asked: Check whether: ${WEAK_TEST}`]] });
 });
 
 step("a dispute is a task for the finding's author and the coordinator", async () => {
@@ -483,7 +483,7 @@ step("the coordinator's conclusion reaches everyone", async () => {
   const marked = ["Root cause, marked by Ada", CONCLUSION];
   await expectInboxes({ forMax: [marked], forLena: [marked] });
   await expectText(lena.page.getByRole("article", { name: "H-2" }), ["Root cause", CONCLUSION], ["Depends on"]);
-  await expectText(region(wall, "Hypotheses"), [REPORT_TITLE, "H-2 Root cause"], ["Depends on", WRONG_STEP]);
+  await expectText(region(wall, "Hypotheses"), [`${REPORT_TITLE} H-2`, CONCLUSION, "Root cause"], ["Depends on", WRONG_STEP]);
 });
 
 step("the status and the chat use the conclusion's words", async () => {
