@@ -100,7 +100,7 @@ test("a typed section has open points until it is removed", async () => {
 
 test("a text that an author has replaced has no open points until it is restored", async () => {
   const { send, write, edit, readPoints } = await openReport();
-  await send("write-impact", { text: `Yesterday, ${WRONG} (E-1).` });
+  await send("write-impact", { text: `It broke yesterday. Then ${WRONG} (E-1).` });
   await write("impact", "Ratings failed.");
   assert.doesNotMatch(await readPoints(), /yesterday|numbers/);
   await edit({ restore: { section: "impact" } });

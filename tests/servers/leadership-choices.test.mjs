@@ -86,6 +86,12 @@ test("chosen partitions in stored evidence", async (context) => {
     assert.match(report, /Leadership per broker, for the group eta-calculator/);
   });
 
+  await context.test("its counts trace in other words, but not when they are altered", async () => {
+    const check = async (text) => (await server.ada.send("check-numbers", { slug, "claims[0][text]": text, "claims[0][cites][0]": "F-1" }))[0].map(({ status }) => status);
+    assert.deepEqual(await check("The commit put 9 of its 12 leaders on events-broker-2. The even share is 3."), ["found", "found", "found"]);
+    assert.deepEqual(await check("The commit put 8 of its 14 leaders on events-broker-2. The even share is 5."), ["not_found", "not_found", "not_found"]);
+  });
+
   await context.test("a topic of an import reaches the finding and its proof", async () => {
     const imported = await openCase(server, token, stream);
     await imported.paste(String(await sample("kafka/cli/topics-describe-0-baseline.txt")));
