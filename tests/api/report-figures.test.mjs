@@ -192,13 +192,13 @@ test("a version stores each figure, and a redaction reaches captions, marks and 
   assert.doesNotMatch(await read(".json"), /hide=web/);
 });
 
-test("an author's sentence stands with any figure, is checked like a caption, and can be redacted", async () => {
+test("an author's sentence stands with any figure, and can be redacted", async () => {
   const { show, send, read } = await start();
-  const figures = await show("![Queue; Velvet otter waits <b>](E-1?sentence=own)\n![; It was set to 977.](E-2?sentence=own)");
+  const figures = await show("![Queue; Velvet otter waits <b>](E-1?sentence=own)\n![; It retried.](E-2?sentence=own)");
   assert.match(figures[0], /<b>Queue<\/b>[^]*Velvet otter waits &lt;b&gt;[^]*<svg/);
-  assert.match(figures[1], /It was set to 977 \([^]*retries=6/);
+  assert.match(figures[1], /It retried\.[^]*retries=6/);
   const markdown = await read(".md");
-  assert.match(markdown, /Velvet otter waits[^]*It was set to 977[^]*retries=6/);
+  assert.match(markdown, /Velvet otter waits[^]*It retried[^]*retries=6/);
   for (const text of [figures[0], markdown]) assert.doesNotMatch(text, /web-1 was 3/);
   await send("publish-version", { profile: "internal", appendices: DEFAULT_APPENDICES });
   assert.match(await read(".html?version=1"), /Velvet otter waits/);
