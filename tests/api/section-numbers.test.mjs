@@ -42,6 +42,7 @@ for (const [where, section, text] of [
   ["a sentence", "summary", `Größe: ${WRONG} (E-1).`],
   ["a key figure", "key-figures", `Worst host | ${WRONG} (E-1)`],
   ["a caption", "summary", `Größe.\n\n![${WRONG}](E-1)`],
+  ["a figure's own sentence", "summary", `![Größe; ${WRONG}](E-1?sentence=own)`],
   ["the sentence after a figure", "what-happened", `![Größe](E-1)\n\n${WRONG}.`],
 ]) {
   test(`a wrong number in ${where} is marked in every export, until it is corrected`, async () => {
