@@ -23,8 +23,9 @@ test("a commit before the onset is a change", async (context) => {
   const { server, commits } = await open(context, RATE_LIMIT);
 
   await context.test("it has its time, and cites its line", async () => {
-    assert.deepEqual(commits.map(({ at }) => at), [RATE_LIMIT.other_events[0].time]);
-    const { data } = await server.rest.call(`/evidence/${commits[0].cite}`);
+    // By `git log`, an innocent commit came 28 seconds earlier.
+    assert.deepEqual(commits.map(({ at }) => at), ["2027-01-04T19:02:59Z", RATE_LIMIT.other_events[0].time]);
+    const { data } = await server.rest.call(`/evidence/${commits.at(-1).cite}`);
     assert.match(JSON.stringify(data), new RegExp(`"commit":"${HASH}`));
   });
   await context.test("it opens its diff, and the fix after the cutoff is unknown", async () => {
@@ -71,7 +72,7 @@ test("a release shares its line with its commit, which leaves the culprit in sig
 
 test("a commit that was reverted says so", async (context) => {
   const { commits } = await open(context, { ...RATE_LIMIT, blind_cutoff: RATE_LIMIT.recovered_time });
-  assert.match(commits[0].facts[0].text, /^Reverted at 19:09:/);
+  assert.match(commits.at(-1).facts[0].text, /^Reverted at 19:09:/);
 });
 
 test("a repository that cannot be read is reported", async (context) => {

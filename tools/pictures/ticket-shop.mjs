@@ -39,7 +39,7 @@ const STEPS = {
 
   async "Read the logs"(you) {
     await you.open("What changed");
-    await you.click("The operation was aborted", findLead(you, "New in the logs", "seating"));
+    await findLead(you, "New in the logs", "seating").getByRole("link", { name: "The operation was aborted" }).click();
     await you.main.getByRole("button", { name: /^Details of E-\d+:1$/ }).click();
     await you.takePicture("logs", you.main, you.main.getByRole("article"));
     await you.main.getByRole("link", { name: /seating\/main\.js:17$/ }).click();

@@ -71,7 +71,7 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
         <table class="table ranked" aria-labelledby="differences" hidden=is_empty>
             <thead>
                 <tr>
-                    <th scope="col">"Strongest first"</th>
+                    <th scope="col">"Measurement"</th>
                     <th scope="col" class="number">"Baseline"</th>
                     <th scope="col" class="number">"Incident"</th>
                     <th scope="col" class="number">"First seen"</th>
@@ -121,7 +121,7 @@ fn render_group(
     .into_any()
 }
 
-/// The services' signals by their scores, then the single series that these lack, and last the
+/// The services' main signals and then their others, each by score. Then come the single series that these lack, and last the
 /// services' totals that did not move.
 fn list_metrics(leads: Leads) -> Vec<Row> {
     let services = leads.services.read();
@@ -133,6 +133,10 @@ fn list_metrics(leads: Leads) -> Vec<Row> {
     }
     moved.extend(totals.extract_if(.., |(_, total)| total.stands_out()));
     moved.sort_by(|(_, left), (_, right)| right.weigh().total_cmp(&left.weigh()));
+    // A service's sentences state each thing once, whereas its signals repeat it for every route.
+    moved.sort_by_key(|(service, signal)| {
+        service.sentences.iter().all(|sentence| sentence.key != signal.shift.key)
+    });
     totals.retain(|(_, total)| total.shift.before.or(total.shift.after).is_some());
     let to_row = |(service, signal): (&Service, &Measured)| describe_signal(leads, service, signal);
     let mut rows: Vec<Row> = moved.into_iter().map(to_row).collect();

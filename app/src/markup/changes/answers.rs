@@ -45,7 +45,9 @@ pub(crate) fn draw_answer(slug: &Slug, axis: Axis, order: &OrderOfEvents, answer
     };
     let mut text = tag("h4").wrap(heading);
     for sentence in answer.sentences.iter().filter(|sentence| Some(*sentence) != own) {
-        text += tag("p").class("answer-fact").wrap(draw_fact(slug, sentence));
+        let is_commit = change.is_some() && sentence.quotes_change;
+        let class = if is_commit { "answer-fact answer-commit" } else { "answer-fact" };
+        text += tag("p").class(class).wrap(draw_fact(slug, sentence));
     }
     text.extend(link_resolved(answer).map(|link| tag("p").class("answer-fact").wrap(link)));
     let tone = if change.is_some() { "unknown" } else { "warning" };

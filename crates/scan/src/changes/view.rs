@@ -93,12 +93,13 @@ pub(super) async fn build(
     found.signals.iter_mut().for_each(|signal| mask_in_place(&mut signal.text));
     found.signals.iter_mut().for_each(|signal| hosts.resolve_signal(signal));
     found.origin = origin::load(context, &scans).await?;
+    view.scans = scans;
     let earlier = found.origin.iter_mut().flat_map(|origin| &mut origin.events);
     found.events.iter_mut().chain(earlier).for_each(|event| hosts.resolve_event(event));
     found.instances.iter_mut().for_each(|instance| hosts.resolve_instance(instance));
 
     let of_traces = traces.comparisons.first().map(|comparison| comparison.windows);
-    let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
+    let mut services = match view.scans.first().map(|scan| scan.windows).or(of_traces) {
         Some(windows) => {
             let commits = commits::load(context.evidence(), windows.incident).await?;
             let unreleased = commits::list_unreleased(&commits, &found.events);
@@ -131,7 +132,7 @@ pub(super) async fn build(
     let quote_line = |lead: &PatternLead| (lead.key.clone(), name_pattern(&lead.pattern));
     view.quotations = view.patterns.iter().map(quote_line).collect();
     services.comparisons = traces.comparisons;
-    Ok(Details { leads: ChangesView { scans, ..view }, services })
+    Ok(Details { leads: view, services })
 }
 
 /// The diff of the revision that a log line announces.
