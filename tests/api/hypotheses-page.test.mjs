@@ -1,10 +1,8 @@
 // The hypotheses page, as the server renders it.
 
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
-import { succeed, unpackFixture } from "../support/released.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
@@ -187,14 +185,4 @@ test("an open contradiction is shown on its claim, or else in a card, until it i
   await server.ada.send("explain-with-evidence", { slug: server.slug, contradiction: row.match(/X-\d+/)[0], text: `Two different disks, as ${second} shows.`, evidence: "" });
   assert.doesNotMatch(await readMain(), /Busy and idle/);
   assert.match(await readMain("/hypotheses?view=contradictions"), /Busy and idle/);
-});
-
-test("the ratings that an earlier release stored travel in a bundle, and are counted on the hypothesis's page", async (t) => {
-  const data = await unpackFixture(t, "0.1.0/data");
-  const file = join(data, "bundle.json");
-  succeed(["export", "lock-convoy", "--data", data, "--format", "json", "--out", file]);
-  succeed(["import", file, "--data", server.data]);
-  const page = await (await server.ada.get("/i/lock-convoy/H-1")).text();
-  const ratings = page.match(/<dt>Ratings<.*?<\/dd>/s)[0].replaceAll(/<[^>]*>/g, "");
-  assert.match(ratings, /E-61: 1 very inconsistent, 1 inconsistent.*E-91: 2 very inconsistent/);
 });

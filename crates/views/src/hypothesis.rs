@@ -164,11 +164,13 @@ pub fn hypothesis_page(
     id: HypothesisId,
 ) -> Option<HypothesisPage> {
     let context = ViewContext::new(state, names, viewer);
-    let row = hypothesis_row(&context, state.hypotheses.get(&id)?);
+    let hypothesis = state.hypotheses.get(&id)?;
+    let row = hypothesis_row(&context, hypothesis);
     let cited_by = context.cited_by(id.into());
     let mut referenced = ReferencedIds::default();
     collect_ids(&row, &mut referenced);
     referenced.ids(&cited_by);
+    referenced.ids(&hypothesis.rated.keys().copied().collect::<Vec<_>>());
     let corroboration = context.corroboration(&rules::corroboration_of(state, id.into()));
     Some(HypothesisPage { row, corroboration, cited_by, chips: context.chips(&referenced) })
 }

@@ -173,6 +173,9 @@ pub fn hypothesis_board(state: &State, names: &Names, viewer: &ActorId) -> Hypot
     for review in review_hypotheses(state).values() {
         let disputes = review.tests.values().filter_map(|test| test.dispute.as_ref());
         disputes.chain(&review.contribution).for_each(|text| referenced.text(text));
+        for rated in &review.ratings {
+            referenced.ids(&[rated.evidence]);
+        }
         for finding in &review.findings {
             referenced.ids(&[finding.id]);
             referenced.text(&finding.text);

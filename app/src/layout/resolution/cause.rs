@@ -116,7 +116,7 @@ fn render_conclusion(
     let unmarked = lacks_support(state, hypothesis).then(|| {
         let text = "Without a finding that shows it, the hypothesis stays open, and the report \
                     gives the sentence as your own words.";
-        view! { <p class="meta">{text}</p> }
+        view! { <p class="meta without-finding">{text}</p> }
     });
     let trigger = offers_trigger.then(|| offer_trigger(request, id)).flatten();
     let trigger = trigger.map(|field| view! { {hidden("ending[trigger_of]", id)} {field} });
