@@ -14,9 +14,10 @@ const TOP: f64 = 18.0;
 const BOTTOM: f64 = 22.0;
 /// In pixels: one line of small text.
 const LABEL_HEIGHT: f64 = 16.0;
-/// The widths of labels in percent of the axis, in a chart of 500 px. A narrower one hides the time
-/// of impact and the word Baseline.
-const IMPACT_WIDTH: f64 = 36.0;
+/// The widths of labels in percent of the axis, in a chart of 500 px. A narrower one hides the word
+/// Baseline.
+const DRIFT_WIDTH: f64 = 36.0;
+const IMPACT_WIDTH: f64 = 20.0;
 const ALERT_WIDTH: f64 = 8.0;
 const BASELINE_WIDTH: f64 = 12.0;
 /// Leaves room for the label of the peak, in a chart without value ticks.
@@ -46,7 +47,7 @@ pub(crate) fn draw_drift_chart(
     let unmarked = Plot { axis: Axis { onset: None, ..axis }, ..plot };
     let mut shapes = draw_values(plot, chart) + draw_times(unmarked, None, &[]);
     shapes += plot.draw_time(Some(drift.began)) + plot.draw_time(axis.onset);
-    let start = Label::place(axis.locate(drift.began), IMPACT_WIDTH, true, None);
+    let start = Label::place(axis.locate(drift.began), DRIFT_WIDTH, true, None);
     shapes.extend(start.map(|label| label.draw("label", drift.name_start())));
     let impact =
         axis.onset.and_then(|at| Label::place(axis.locate(at), BASELINE_WIDTH, true, start));
@@ -182,8 +183,7 @@ fn draw_time_labels(axis: Axis, fired: Option<Micros>) -> Html {
     if let Some(onset) = axis.onset.filter(|at| axis.shows(*at)) {
         let is_first = fired.is_none_or(|fired| onset <= fired);
         impact = Label::place(axis.locate(onset), IMPACT_WIDTH, is_first, None);
-        let time = tag("tspan").class("minor").wrap(format!(" {}", onset.clock()));
-        shapes.extend(impact.map(|label| label.draw("label", Html::from("Impact began") + time)));
+        shapes.extend(impact.map(|label| label.draw("label", "Impact began")));
     }
     let fired = fired.filter(|at| axis.shows(*at));
     let alert = fired.and_then(|at| Label::place(axis.locate(at), ALERT_WIDTH, false, impact));
