@@ -839,7 +839,7 @@ fn name_variants(command: &Command) -> String {
 fn the_table_has_every_command() {
     let names = commands(&"max".into()).into_iter().map(|(command, _)| name_variants(&command));
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 118);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 117);
 }
 
 #[test]
