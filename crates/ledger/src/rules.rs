@@ -15,7 +15,6 @@ mod effect;
 pub mod effect_windows;
 pub mod episodes;
 pub mod evidence_title;
-mod feed;
 mod finding_links;
 mod fixes;
 pub mod impact;
@@ -96,7 +95,6 @@ pub use effect_windows::{
     measurement_stage,
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
-pub use feed::{Feed, feeds};
 pub(crate) use finding_links::linked_findings;
 pub use finding_links::{backing_findings, explain_ruling_out, find_flaw, ruling_findings};
 pub use fixes::{are_fixes_drafted, list_fixes};

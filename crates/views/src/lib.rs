@@ -48,6 +48,7 @@ pub mod stream;
 pub mod time_axis;
 pub mod timeline;
 pub mod timeline_entry;
+pub mod timeline_feeds;
 pub mod timeline_items;
 pub mod timeline_list;
 pub mod welcome;

@@ -2,6 +2,7 @@
 
 use crate::chip::{Chips, chip_of};
 use crate::time_axis::{draw_file, join_windows};
+use crate::timeline_feeds::{Feed, feeds};
 use crate::timeline_items::{Axis, Item, Kind, Lanes, Revision, extent, gaps, items};
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::{AnyId, QuestionId, Slug};
@@ -9,9 +10,7 @@ use ledger::model::actor::Names;
 use ledger::model::event::{Cite, IncidentState, Occurred, Provenance};
 use ledger::model::state::{Question, State};
 use ledger::rules::retraction_impact::RetractionImpact;
-use ledger::rules::{
-    Feed, MilestoneTime, feeds, incident_start, milestone_times, onset, state_since,
-};
+use ledger::rules::{MilestoneTime, incident_start, milestone_times, onset, state_since};
 use ledger::text::{Prose, citations};
 use serde::{Deserialize, Serialize};
 

@@ -14,8 +14,9 @@ use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
 use ledger::model::event::Milestone;
-use ledger::rules::{Feed, MilestoneTime};
+use ledger::rules::MilestoneTime;
 use leptos::prelude::*;
+use views::timeline_feeds::Feed;
 
 pub(crate) fn render_milestone_times(times: &[MilestoneTime], can_write: bool) -> AnyView {
     let rows = times.iter().map(|time| render_milestone(*time, can_write));

@@ -10,12 +10,12 @@ use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
-use ledger::rules::feeds;
 use service_types::error::ApiError;
 use service_types::records::{RunStarted, TimelineImportForm};
 use services::caller::Caller;
 use std::time::Duration;
 use tokio::sync::oneshot;
+use views::timeline_feeds::feeds;
 
 /// Proxies typically time out after a minute.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(50);

@@ -9,7 +9,7 @@ use ledger::model::command::{
     Command, EvidenceCommand, NewTimelineEntry, RetractionCommand, SystemCommand, TimelineCommand,
 };
 use ledger::model::event::{Occurred, Precision, Provenance};
-use ledger::rules::feeds;
+use views::timeline_feeds::feeds;
 
 /// Minutes after noon.
 fn at(mins: i64) -> Micros {

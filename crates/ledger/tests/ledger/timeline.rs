@@ -17,10 +17,11 @@ use ledger::model::event::{
 };
 use ledger::model::refusal::RefusalKind;
 use ledger::replay::apply::{Content, Entry, apply};
-use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
+use ledger::rules::{milestone_times, missing_milestones, state_since};
 use views::time_axis::draw_file;
 use views::timeline::{Gap, TimelinePage, TimelineParams, entries, page_of};
 use views::timeline_entry::timeline_entry_page;
+use views::timeline_feeds::feeds;
 use views::timeline_items::{Axis, Lanes, Revision, items};
 use views::timeline_list::{timeline_strip, timeline_view};
 

@@ -1,11 +1,11 @@
 //! Finds the queries that feed the timeline, such as alerts, deploys or partition reassignments.
 
-use crate::id::{AnyId, EvidenceId, StreamKey};
-use crate::model::event::{Cite, Occurred, TimelineEntryKind};
-use crate::model::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
 use evidence::query::QuerySpec;
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
+use ledger::id::{AnyId, EvidenceId, StreamKey};
+use ledger::model::event::{Cite, Occurred, TimelineEntryKind};
+use ledger::model::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -220,11 +220,11 @@ fn original_run(state: &State, id: EvidenceId) -> EvidenceId {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::TimelineEntryId;
-    use crate::model::event::{CitationKind, Precision};
-    use crate::model::state::{Evidence, Stamp};
     use evidence::query::Query;
     use evidence::reading::{Data, Headline, Reading, Summary};
+    use ledger::id::TimelineEntryId;
+    use ledger::model::event::{CitationKind, Precision};
+    use ledger::model::state::{Evidence, Stamp};
     use std::sync::Arc;
 
     /// Minutes after the first window begins.
