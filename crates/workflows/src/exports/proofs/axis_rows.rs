@@ -4,6 +4,7 @@ use super::ProofContext;
 use crate::following::kafka::find_final_leadership;
 use charts::AxisLanes;
 use charts::inline::{AxisRows, DrawnLanes};
+use evidence::time::Micros;
 use kafka_analysis::leadership::load_document_figure;
 use ledger::claim::label_time;
 use ledger::id::AnyId;
@@ -46,7 +47,8 @@ fn list_changes(state: &State, names: &Names) -> Vec<Mark> {
     let relabel = |mark: Mark| {
         let Target::Item(id) = mark.target else { return None };
         // A report names no IDs.
-        let origin = mark.period.start.short();
+        let origin =
+            mark.format_time(if mark.is_between { Micros::dated_clock } else { Micros::short });
         Some(Mark { label: label_time(state, id)?.label, origin, ..mark })
     };
     Marks::list(state, &changes).into_iter().filter_map(relabel).collect()
