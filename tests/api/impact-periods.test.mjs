@@ -5,6 +5,7 @@ import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { FAULT, toTime } from "../support/alerts.mjs";
 import { openRecurring } from "../support/recurring.mjs";
+import { loadRoom, readParts } from "../support/room.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 const FIRST = { at: "2021-04-07 08:00", until: "2021-04-07 08:10", text: "No tickets are sold", milestone: "onset" };
@@ -117,6 +118,11 @@ test("without a metric, the impact ends with its alert and says so, and its paus
   assert.match(await exportReport(), /about 37 min in 3 periods/);
   await setImpact("began", FAULT + HOUR - 60);
   assert.match(await exportReport(), /about 26 min in 2 periods/);
+});
+
+test("the alert's start is only a bound of the impact's", async () => {
+  const slug = await openRecurring(restClient(server.address, token, ""), "Bound", [[FAULT, FAULT + 600]]);
+  assert.match(readParts((await loadRoom(server.ada, slug)).axis, "axis-onset"), /^Impact began by /);
 });
 
 test("a time that cannot be right is refused", async () => {

@@ -131,7 +131,8 @@ fn details(header: Header, state: &State) -> Dialog {
     let describe = |name: &str, time: Option<ImpactTime>| {
         time.map(|time| (name.to_owned(), format!("{} UTC", time.occurred.short())))
     };
-    let impact = [describe("Impact began", start), describe(END_LABEL, end)];
+    let impact =
+        [describe(start.map_or("", ImpactTime::name_start), start), describe(END_LABEL, end)];
     let mut facts: Vec<_> = impact.into_iter().flatten().collect();
     facts.push(fact("Opened", header.opened.at, ""));
     facts.push(fact("Status changed", header.state_since, ""));

@@ -21,6 +21,8 @@ pub struct IncidentRow {
     /// When the problem began, if known.
     pub onset: Option<Micros>,
     pub is_onset_estimated: bool,
+    /// Whether the onset is only a time by which the impact had begun.
+    pub is_onset_bound: bool,
     pub opened: Micros,
     pub closed: Option<Micros>,
     /// The latest status summary.
@@ -55,6 +57,7 @@ pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
         state: incident.state,
         solo: incident.solo,
         onset: onset.at,
+        is_onset_bound: state.is_onset_bound(),
         is_onset_estimated: state.qualify_onset().is_some(),
         opened: incident.opened.at,
         closed: incident.closed.as_ref().map(|(stamp, _)| stamp.at),

@@ -127,7 +127,7 @@ pub fn listed_items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> V
         _ => axis == Axis::Recorded || item.kind != Kind::Retraction,
     });
     for trigger in &triggers {
-        add_trigger(trigger, &mut items);
+        add_trigger(state, trigger, &mut items);
     }
     items.sort_by_key(|item| item.on(axis).0);
     items
@@ -342,7 +342,9 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
         let row = EntryRow::automatic(time.at(), opened.max(time.at()), entry_type, text);
         Some(EntryRow { occurred: time.occurred, ..row })
     };
-    let onset = describe(impact.start, EntryType::Impact, Milestone::Onset.label())
+    let onset = impact
+        .start
+        .and_then(|start| describe(Some(start), EntryType::Impact, start.name_start()))
         .map(|row| EntryRow { milestones: vec![Milestone::Onset], ..row });
     let end = describe(impact.end, EntryType::Recovery, END_LABEL);
     let changes = state.lifecycle.iter().map(|entry| {

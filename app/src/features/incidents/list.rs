@@ -190,6 +190,7 @@ fn describe_progress(
 ) -> Memo<String> {
     let (clock, began) = (use_clock(), row.onset.unwrap_or(row.opened));
     let verb = match row.onset {
+        Some(_) if row.is_onset_bound => "Started by",
         Some(_) if row.is_onset_estimated => "Started about",
         Some(_) => "Started",
         None => "Opened",

@@ -285,6 +285,15 @@ impl State {
         alert.chart.filter(|chart| !self.is_retracted(*chart))
     }
 
+    /// Whether the onset is only a time of the alert, by which the impact had begun.
+    pub fn is_onset_bound(&self) -> bool {
+        let is_of_alert = |alert: Alert| {
+            let estimates = [alert.onset, alert.first_errors];
+            alert.level.is_none() && !estimates.contains(&crate::rules::onset(self))
+        };
+        self.qualify_onset().is_some() && self.alert().is_some_and(is_of_alert)
+    }
+
     /// Where the incident's onset comes from, until a person has corrected it.
     pub fn qualify_onset(&self) -> Option<&'static str> {
         let [onset, ..] = crate::rules::milestone_times(self);

@@ -21,7 +21,7 @@ use ledger::model::command::ReportField;
 use ledger::model::event::{IncidentState, Occurred, Part, Precision};
 use ledger::model::state::{AuthoredText, Incident, Stamp, State};
 use ledger::rules::drafts::{draft_impact_statement, quote_impact_findings};
-use ledger::rules::impact::MAX_LISTED_PERIODS;
+use ledger::rules::impact::{Basis, MAX_LISTED_PERIODS};
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::{
     Impact, find_dispute, find_key_times, find_known_start, milestone_times, root_causes,
@@ -163,6 +163,9 @@ fn describe_times(state: &State, impact: &Impact, end: Option<End>) -> String {
     let [_, detected, ..] = milestone_times(state);
     let marked = detected.moment.and_then(|id| state.moments.get(&id)).map(|entry| entry.occurred);
     let (verb, start) = match find_known_start(state, impact) {
+        Some(start) if matches!(start.basis, Basis::Bound(_)) => {
+            ("had begun", Some(start.occurred))
+        }
         Some(start) => ("began", Some(start.occurred)),
         None => ("was detected", marked.or(alert)),
     };

@@ -379,7 +379,8 @@ fn list_impact_rows(state: &State) -> Vec<Row> {
         let basis = time.basis.explain().map(|text| format!(" ({text})")).unwrap_or_default();
         Some(Row::dated(key, time.occurred, format!("**{label}**{basis}")))
     };
-    let start = describe("onset", Milestone::Onset.label(), find_known_start(state, &impact));
+    let start = find_known_start(state, &impact)
+        .and_then(|start| describe("onset", start.name_start(), Some(start)));
     let periods = &impact.periods;
     let pauses = periods.iter().zip(periods.iter().skip(1)).filter_map(|(period, next)| {
         let stop = period.ended.filter(|stop| !impact.date(*stop).has_entry())?;

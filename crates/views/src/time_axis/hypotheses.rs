@@ -30,6 +30,7 @@ pub(super) fn list_hypothesis_rows(
         let text = state.title(id).unwrap_or(&hypothesis.text);
         let mark = Mark {
             period,
+            is_between: false,
             label: drop_citations(&one_line(text, MAX_LABEL_CHARS)),
             remark: warning.map(|_| RETRACTED_BASIS.to_owned()).unwrap_or_default(),
             origin: format!("{}, hypothesis {id}", raised.short()),

@@ -4,7 +4,7 @@ use super::layout::{MarkRow, Space};
 use crate::timeline_items::{Axis, Category, Item, Kind, format_occurred};
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, AnyId};
-use ledger::model::event::{EntryType, Occurred};
+use ledger::model::event::{EntryType, Occurred, Precision};
 use ledger::model::state::State;
 use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::incident_start;
@@ -23,6 +23,8 @@ pub(super) const RETRACTED_BASIS: &str = "Basis retracted";
 pub struct Mark {
     /// A point in time has the same start and end.
     pub period: Window,
+    /// Whether it is an unknown instant within its period.
+    pub is_between: bool,
     /// Plain text.
     pub label: String,
     /// An action's verdict, or a warning. May be empty.
@@ -34,6 +36,18 @@ pub struct Mark {
     /// Whether it was retracted or ruled out.
     pub is_struck: bool,
     pub target: Target,
+}
+
+impl Mark {
+    /// Its start, or both bounds of an unknown instant, each as `format` writes it.
+    pub fn format_time(&self, format: impl Fn(Micros) -> String) -> String {
+        let Window { start, end } = self.period;
+        if self.is_between {
+            format!("Between {} and {}", format(start), format(end))
+        } else {
+            format(start)
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -183,6 +197,7 @@ impl<'a> Marks<'a> {
             Source::Item(item) => self.describe_item(item, period),
             Source::Found(FoundChange { key, title, at, is_bound }) => Mark {
                 period,
+                is_between: false,
                 label: title.clone(),
                 remark: String::new(),
                 origin: format!(
@@ -221,6 +236,7 @@ impl<'a> Marks<'a> {
         let remarks = self.name_verdict(item.id).into_iter().chain(warning);
         Mark {
             period,
+            is_between: is_period && item.precision == Precision::Between,
             label,
             remark: remarks.filter(|_| !item.fallen).collect::<Vec<_>>().join(", "),
             origin,

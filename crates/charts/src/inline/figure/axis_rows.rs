@@ -73,9 +73,10 @@ impl AxisRows {
                 ..Drawing::default()
             });
         }
-        drawn.sentences.extend(marks.into_iter().map(|Mark { period, label, remark, .. }| {
+        drawn.sentences.extend(marks.into_iter().map(|mark| {
+            let Mark { label, remark, .. } = mark;
             let remark = if remark.is_empty() { String::new() } else { format!(" ({remark})") };
-            format!("{}: “{label}”{remark}.", axis.format_time(period.start))
+            format!("{}: “{label}”{remark}.", mark.format_time(|at| axis.format_time(at)))
         }));
         drawn
     }

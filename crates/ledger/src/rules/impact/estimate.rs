@@ -9,7 +9,7 @@
 
 use super::{ImpactPeriod, has_held, list_onsets, list_recorded_periods, list_recovery_entries};
 use crate::id::TimelineEntryId;
-use crate::model::event::{IncidentState, Occurred, Precision};
+use crate::model::event::{IncidentState, Milestone, Occurred, Precision};
 use crate::model::state::State;
 use crate::rules::episodes::{Episode, Lanes, RuleStatus};
 use evidence::time::Micros;
@@ -47,6 +47,8 @@ pub enum Basis {
     /// Somebody has entered it in the incident's details.
     Details,
     Estimate(&'static str),
+    /// The impact had begun by then.
+    Bound(&'static str),
     /// The end of the last episode stands in for a return to the usual range.
     RuleEnd(&'static str),
 }
@@ -56,7 +58,7 @@ impl Basis {
     pub fn explain(self) -> Option<&'static str> {
         match self {
             Self::Entry(_) | Self::Details => None,
-            Self::Estimate(text) | Self::RuleEnd(text) => Some(text),
+            Self::Estimate(text) | Self::Bound(text) | Self::RuleEnd(text) => Some(text),
         }
     }
 }
@@ -80,7 +82,19 @@ impl ImpactTime {
 
     /// The word that precedes a time which is not exact, with its space.
     pub fn hedge(self) -> &'static str {
-        if self.occurred.is_exact() { "" } else { "about " }
+        match self.basis {
+            Basis::Bound(_) => "by ",
+            _ if self.occurred.is_exact() => "",
+            _ => "about ",
+        }
+    }
+
+    /// The name of a start in a list of times, which has no room for a hedge.
+    pub fn name_start(self) -> &'static str {
+        match self.basis {
+            Basis::Bound(_) => "Impact had begun by then",
+            _ => Milestone::Onset.label(),
+        }
     }
 }
 
@@ -188,6 +202,9 @@ fn list_recorded_times(state: &State) -> Vec<ImpactTime> {
     for onset in list_onsets(state) {
         let Some(entry) = onset.entry.and_then(|id| state.moments.get(&id)) else {
             times.push(match state.qualify_onset() {
+                Some(text) if state.is_onset_bound() => {
+                    ImpactTime::about(onset.at, Basis::Bound(text))
+                }
                 Some(text) => ImpactTime::about(onset.at, Basis::Estimate(text)),
                 None => ImpactTime::new(onset.at, Precision::Minute, Basis::Details),
             });
