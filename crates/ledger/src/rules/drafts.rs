@@ -9,19 +9,22 @@ use crate::model::command::ReportField;
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, State};
 use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::stale::{StaleSummary, check_live_summary};
+use crate::rules::stale::{StaleSummary, check_live_summary, find_elimination};
 use crate::rules::steps::StepRole;
 use crate::rules::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
 use crate::rules::{
-    backing_findings, explanations, list_disputes_of, list_done_actions, root_causes,
+    backing_findings, explanations, is_candidate, list_disputes_of, list_done_actions, root_causes,
 };
 use crate::text::{citations, headline, lead, skip_cited_lines};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 
 /// About two lines of the report's heading.
 const MAX_TITLE_CHARS: usize = 90;
 /// More citations than these would crowd the one sentence of a conclusion.
 const MAX_CITED_SUPPORT: usize = 3;
+/// How many eliminated hypotheses a status that an earlier release drafted can name.
+const MAX_ELIMINATED: usize = 2;
 const ROOT_CAUSE: &str = "Root cause";
 
 /// Markdown for each field that is empty, stale, or older than what its draft reports.
@@ -88,6 +91,30 @@ pub(super) fn list_cause_quotes(state: &State) -> Vec<String> {
     let retractions = RetractionImpact::of(state);
     let describe = |hypothesis| describe_explanation(state, &retractions, hypothesis);
     explanations(state).into_iter().flat_map(describe).collect()
+}
+
+/// The status that earlier releases drafted without an explanation, and each start of it. For example,
+/// `H-2 was ruled out: “DNS is slow”. No hypothesis is leading.`
+pub(super) fn list_elimination_quotes(state: &State) -> Vec<String> {
+    let mut eliminated: Vec<_> = state
+        .list_hypotheses()
+        .filter(|found| !state.is_retracted(found.id) && !is_candidate(state, found))
+        .filter_map(|found| Some((find_elimination(state, found)?, found)))
+        .collect();
+    if eliminated.is_empty() || !explanations(state).is_empty() {
+        return Vec::new();
+    }
+    eliminated.sort_by_key(|(elimination, _)| Reverse(elimination.stamp.seq));
+    let facts = eliminated.iter().take(MAX_ELIMINATED).map(|(elimination, hypothesis)| {
+        let claim = quote(&Statement::of(state, hypothesis).cause);
+        format!("{}: “{claim}”.", elimination.state_fact())
+    });
+    let mut sentences = Vec::new();
+    let extend = |sentence: String| {
+        sentences.push(sentence);
+        sentences.join(" ")
+    };
+    facts.chain(["No hypothesis is leading.".to_owned()]).map(extend).collect()
 }
 
 /// The ways in which a drafted status states a done action, also with a verdict of an earlier time.

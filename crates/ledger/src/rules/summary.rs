@@ -8,7 +8,8 @@ use crate::model::event::{Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{AuthoredText, State};
 use crate::rules::drafts::{
-    cite, draft_final_impact, list_cause_quotes, list_outcome_quotes, quote_given_cause,
+    cite, draft_final_impact, list_cause_quotes, list_elimination_quotes, list_outcome_quotes,
+    quote_given_cause,
 };
 use crate::rules::stale::check_summary;
 use crate::rules::titles::Statement;
@@ -21,7 +22,9 @@ const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '…'];
 
 /// Whether `text` has only the sentences of a drafted status.
 fn is_unedited_draft(state: &State, text: &str) -> bool {
-    let quotes = [list_cause_quotes(state), list_outcome_quotes(state)].concat();
+    let quotes =
+        [list_cause_quotes(state), list_elimination_quotes(state), list_outcome_quotes(state)]
+            .concat();
     remove_sentences(text, &quotes).is_empty()
 }
 

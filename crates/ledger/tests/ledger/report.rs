@@ -7,10 +7,13 @@ use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionI
 use ledger::model::authoring::ReportEdit;
 use ledger::model::command::{
     ActionCommand, Command, FindingCommand, HypothesisChange, HypothesisCommand, IncidentCommand,
-    NewRefuter, NoteCommand, ReportCommand, ReportField, RetractionCommand,
+    NewRefuter, NewTimelineEntry, NoteCommand, QuestionCommand, ReportCommand, ReportField,
+    RetractionCommand, TimelineCommand,
 };
-use ledger::model::event::{IncidentState, Observed, Part, Profile, StatedOutcome};
-use ledger::model::publication::Appendix;
+use ledger::model::event::{
+    IncidentState, Observed, Occurred, Part, Precision, Profile, StatedOutcome,
+};
+use ledger::model::publication::{Appendix, restore_edition};
 use ledger::rules::steps::{Step, StepRole};
 use report::model::{Content, Report, ReportStep, VerdictRow};
 use report::{CustomerStatus, NumberPoints, build_report, draft_for_customers};
@@ -244,6 +247,82 @@ fn a_summary_keeps_what_only_a_removed_row_would_say() {
     let remove = ReportEdit::Include { section: "impact".into(), is_included: false };
     coordinate(&mut fixture, remove.to_command());
     assert_eq!(list_rows(&build_internal(&fixture))[0], "Status: Uploads failed.");
+}
+
+#[test]
+fn the_story_has_what_the_conclusion_cites_and_each_answer_follows_its_question() {
+    let mut fixture = investigated();
+    let ask = QuestionCommand::Ask {
+        stream: "metrics".into(),
+        text: "Are old segments kept?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    };
+    coordinate(&mut fixture, Command::Question(ask));
+    let answer = FindingCommand::Record {
+        stream: "metrics".into(),
+        text: "Yes, all of them.".into(),
+        evidence: vec![fixture.run_query(Outcome::Value, "1")],
+        question: Some(QuestionId(3)),
+        severity: None,
+        observed: None,
+    };
+    fixture.execute(&person("max"), Command::Finding(answer));
+    let text = "The indexer keeps its segments (F-2), which fill the disk (F-1).".into();
+    let conclude = HypothesisCommand::Change(H1, HypothesisChange::Conclude { text });
+    coordinate(&mut fixture, Command::Hypothesis(conclude));
+    let tell = |fixture: &Fixture| -> Vec<String> {
+        list_steps(&build_internal(fixture)).iter().map(|step| step.text.0.clone()).collect()
+    };
+    let has_step = |story: &[String], start: &str| story.iter().any(|step| step.starts_with(start));
+    let story = tell(&fixture);
+    assert!(has_step(&story, "The disk is full"), "{story:?}");
+    let asked = "**Question:** Are old segments kept? **Answer:** Yes, all of them.";
+    assert!(has_step(&story, asked), "{story:?}");
+
+    restore_edition(&mut fixture.state);
+    assert!(has_step(&tell(&fixture), "Yes, all of them."));
+}
+
+#[test]
+fn a_trigger_has_the_evidence_of_the_entry_that_it_cites() {
+    let mut fixture = investigated();
+    let entry = NewTimelineEntry {
+        evidence: vec![(fixture.run_query(Outcome::Value, "1"), None)],
+        ..NewTimelineEntry::at(Occurred::point(START, Precision::Second), "Drained a node")
+    };
+    coordinate(&mut fixture, Command::Timeline(TimelineCommand::Add { moments: vec![entry] }));
+    let id = fixture.state.moments.keys().last().expect("an entry");
+    let text = format!("Drained a node ({id})");
+    let trigger = Step::new(StepRole::Trigger, Some(START), None, &text);
+    coordinate(&mut fixture, Command::write_steps(H1, &[trigger]));
+    mark_root_cause(&mut fixture);
+    let report = build_internal(&fixture);
+    let step = list_steps(&report)[0];
+    assert!(
+        step.text.0.contains("E-3") && step.proof.is_some() && step.tags.is_empty(),
+        "{step:?}"
+    );
+
+    restore_edition(&mut fixture.state);
+    assert_eq!(list_steps(&build_internal(&fixture))[0].tags[0].text, "No evidence");
+}
+
+#[test]
+fn a_rebuilt_version_leaves_out_a_drafted_status_about_what_was_ruled_out() {
+    let drafted = "H-1 was ruled out: “DNS is slow”. No hypothesis is leading.";
+    for (status, mentions) in [(drafted.to_owned(), 0), (format!("{drafted} We go on."), 1)] {
+        let mut fixture = Fixture::open();
+        let hunch = HypothesisCommand::NoteHunch { text: "DNS is slow.".into() };
+        coordinate(&mut fixture, Command::Hypothesis(hunch));
+        let finding = fixture.record_finding("Lookups are fast.");
+        let rule_out = HypothesisCommand::Change(H1, HypothesisChange::RuleOut(finding));
+        coordinate(&mut fixture, Command::Hypothesis(rule_out));
+        coordinate(&mut fixture, Command::Note(NoteCommand::WriteStatus { text: status }));
+        restore_edition(&mut fixture.state);
+        assert_eq!(count_mentions(&build_internal(&fixture), "No hypothesis is leading"), mentions);
+    }
 }
 
 #[test]

@@ -23,7 +23,7 @@ use ledger::claim::{CitedEvidence, Claim};
 use ledger::id::{AnyId, EvidenceId, FindingId};
 use ledger::model::actor::Names;
 use ledger::model::event::{Occurred, Profile};
-use ledger::model::state::{Finding, Hypothesis, State};
+use ledger::model::state::{Finding, Hypothesis, Question, State};
 use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::steps::claims::{claim_of_finding, claim_of_text};
 use ledger::rules::steps::rows::{StepRow, list_shown_steps, list_steps};
@@ -169,11 +169,11 @@ impl<'a> StepWriter<'a> {
                 self.quoted.insert(finding.id);
                 continue;
             }
-            let mut described =
-                self.describe(quote_step(state, step, row), row.claim(), list_doubts(state, row));
-            let has_own_words =
-                |id: &FindingId| !step.text.is_empty() || state.title(*id).is_some();
-            self.quoted.extend(step.finding.filter(|id| !has_own_words(id)));
+            let quoted =
+                step.finding.filter(|id| step.text.is_empty() && state.title(*id).is_none());
+            self.quoted.extend(quoted);
+            let text = add_question(state, quoted, quote_step(state, step, row));
+            let mut described = self.describe(text, row.claim(), list_doubts(state, row));
             described.role.clone_from(&row.label);
             let time = find_step_time(state, step);
             described.time =
@@ -227,6 +227,7 @@ impl<'a> StepWriter<'a> {
         let claim = Claim { at, ..claim_of_finding(state, finding) };
         let evidence = claim.evidence.iter().map(|cited| cited.id);
         let text = cite_remaining(state, &to_sentence(&finding.text), evidence);
+        let text = add_question(state, Some(finding.id), text);
         let doubt = self.impact.for_item(finding.id.into()).map(|_| tag_dependency());
         let time = occurred.map(|occurred| format.format(occurred)).unwrap_or_default();
         let tags = doubt.into_iter().chain(tag_dispute(state, Some(finding.id))).collect();
@@ -287,6 +288,25 @@ impl<'a> StepWriter<'a> {
             place_proof(self.state, self.names, Profile::Internal, ProofRequest::Claim(claim));
         Some(PlacedProof { max_height, ..placed })
     }
+}
+
+/// Puts the question that the finding answers before its `text`, which may start with a bare "Yes".
+fn add_question(state: &State, finding: Option<FindingId>, text: String) -> String {
+    let finding = finding.and_then(|id| state.findings.get(&id));
+    let answered = finding.into_iter().flat_map(|finding| &finding.answers);
+    let mut questions = answered.filter_map(|id| state.questions.get(id));
+    match questions.find(|question| !is_observation(state, question)) {
+        Some(question) if !state.predates_editor() => {
+            format!("**Question:** {} **Answer:** {text}", single_line(&question.text))
+        }
+        _ => text,
+    }
+}
+
+/// Whether it is a test that is worded as what would refute a hypothesis, and so would read as a fact.
+fn is_observation(state: &State, question: &Question) -> bool {
+    let mut tests = state.hypotheses.values().flat_map(|hypothesis| &hypothesis.refuters);
+    !question.text.ends_with('?') && tests.any(|test| test.question == question.id)
 }
 
 /// `described` ends the sentence, as "on record" does in "2 more findings are on record".

@@ -182,6 +182,19 @@ fn select_entries<'a>(state: &'a State, hypothesis: &Hypothesis) -> Vec<RelatedE
     entries
 }
 
+/// What proves the timeline entries among the `cites` of a trigger. Other steps cite an entry only as
+/// context.
+fn list_entry_cites(state: &State, step: &Step, cites: &[Cite]) -> Vec<Cite> {
+    if step.role != StepRole::Trigger || state.predates_editor() {
+        return Vec::new();
+    }
+    let entries = cites.iter().filter_map(|cite| match cite.id {
+        AnyId::MomentId(id) if !state.is_retracted(id) => state.moments.get(&id),
+        _ => None,
+    });
+    entries.flat_map(|entry| entry.cites.iter().copied()).collect()
+}
+
 /// `all_cites` are the citations of all the steps.
 fn describe_step(
     state: &State,
@@ -196,13 +209,14 @@ fn describe_step(
         all_cites.iter().find(|cite| (cite.id, cite.line) == (id, line))
     };
     let cites: Vec<Cite> = cited.into_iter().filter_map(find).copied().collect();
-    let evidence = list_evidence(state, &step.text, &cites);
+    let proving = [cites.clone(), list_entry_cites(state, &step, &cites)].concat();
+    let evidence = list_evidence(state, &step.text, &proving);
     let finding_text = finding.map_or("", |finding| finding.text.as_str());
     let statement = format!("{}\n{finding_text}", step.text).trim().to_owned();
     let claim = Claim {
         text: statement,
         finding: step.finding,
-        ..claim_of_text(state, &step.text, &cites)
+        ..claim_of_text(state, &step.text, &proving)
     };
     let text = match finding.filter(|_| step.text.is_empty()) {
         Some(finding) => escape_markdown(&headline(
