@@ -102,7 +102,7 @@ test("by default, not even a status from after the fix is the final word", async
   await mark();
   await fix();
   await writeStatus("We are monitoring.");
-  assert.match(await loadText("?dialog=resolve"), /Resolving replaces the status/);
+  assert.match(await loadText("?dialog=resolve"), /Keep the status of .* as the summary: “We are monitoring\.”\s*More options/s);
   await resolve();
   assert.equal((await loadStatus()).text, `Root cause: ${CAUSE} (H-1).`);
   assert.equal(await loadSection("(?:Summary|Status|Last status)"), "");

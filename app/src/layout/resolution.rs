@@ -31,10 +31,11 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
     // Whoever stands in for the coordinator may resolve the incident, but may not write its impact.
     let impact = request.page.can_decide().then(|| render_impact(state));
     let (cause, fixes, times) = (cause::render(request), render_fixes(state), render_times(state));
-    let (kept_status, replaced) = (offer_status(state), describe_replaced_texts(state));
+    let kept_status = offer_status(state);
+    let cleared = state.next_step().map(|_| "Resolving clears the next step.");
     let fields = view! {
         {firing} {unconfirmed} {pending} {hidden("ending[opens_report]", true)}
-        {cause} {fixes} {impact} {times}
+        {cause} {fixes} {impact} {times} {kept_status}
         <details class="more-options">
             <summary>"More options"</summary>
             <div class="stack">
@@ -44,11 +45,10 @@ pub(super) fn resolve(request: &DialogRequest<'_>) -> Dialog {
                     hint="Only if the answers above do not say it. It becomes the status, and starts the report."
                     rows=2
                 />
-                {kept_status}
                 <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
             </div>
         </details>
-        {replaced.map(|text| view! { <p class="meta">{text}</p> })}
+        {cleared.map(|text| view! { <p class="meta">{text}</p> })}
     };
     let action = Submission::to::<ResolveWithFixes>();
     let dialog = form("Resolve incident", "Resolve and open the report", action, fields.into_any());
@@ -64,17 +64,8 @@ pub(super) fn name_fixes(state: &State) -> Dialog {
 fn offer_status(state: &State) -> Option<AnyView> {
     let status = find_kept_status(state)?;
     let (time, text) = (status.stamp.at.short(), one_line(&status.text, usize::MAX));
-    let label = format!("Use the status of {time} UTC as the summary: “{text}”");
+    let label = format!("Keep the status of {time} UTC as the summary: “{text}”");
     Some(view! { <Checkbox name="ending[keeps_status]" label/> }.into_any())
-}
-
-fn describe_replaced_texts(state: &State) -> Option<&'static str> {
-    match (find_kept_status(state), state.next_step()) {
-        (Some(_), Some(_)) => Some("Resolving replaces the status, and clears the next step."),
-        (Some(_), None) => Some("Resolving replaces the status."),
-        (None, Some(_)) => Some("Resolving clears the next step."),
-        (None, None) => None,
-    }
 }
 
 fn render_impact(state: &State) -> AnyView {
@@ -95,8 +86,7 @@ fn render_fixes(state: &State) -> AnyView {
     let choices = list_fix_choices(state);
     let has_actions = !choices.is_empty();
     let listed = has_actions.then(|| hidden("answers[lists_actions]", "true"));
-    let groups = choices.chunk_by(|one, next| one.group == next.group);
-    let rows = groups.map(|group| render_group(state, group)).collect_view();
+    let rows = choices.into_iter().map(|choice| render_fix(state, choice)).collect_view();
     let (label, placeholder) = if has_actions {
         ("Another fix", "Add a fix that is not listed")
     } else {
@@ -135,20 +125,6 @@ fn render_fixes(state: &State) -> AnyView {
                 </div>
             </div>
             <p class="meta without-fix">"Unless you name one, the report will have no fix."</p>
-        </fieldset>
-    }
-    .into_any()
-}
-
-fn render_group(state: &State, group: &[FixChoice]) -> AnyView {
-    let rows = group.iter().map(|choice| render_fix(state, choice.clone())).collect_view();
-    if group.len() == 1 {
-        return rows.into_any();
-    }
-    view! {
-        <fieldset class="close-fixes">
-            <legend class="meta">"Too close to tell apart, so those you name share a verdict"</legend>
-            {rows}
         </fieldset>
     }
     .into_any()

@@ -19,15 +19,13 @@ pub struct FixChoice {
     pub status: ActionStatus,
     pub outcome: String,
     pub is_selected: bool,
-    /// The first of the actions from which it cannot be told apart, which may be itself.
-    pub group: ActionId,
 }
 
 /// The actions that are done, newest first.
 pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
     let fixes = list_fixes(state);
     let is_answered = state.find_named_fixes().is_some();
-    let describe = |action: &Action, group: ActionId| {
+    let describe = |action: &Action| {
         let verdict = judge_action(state, action);
         let assessment = verdict.assessment.as_ref();
         let quiet = assessment.and_then(|found| found.find_quiet());
@@ -47,14 +45,12 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
             outcome: notes.join("; "),
             is_selected: fixes.iter().any(|fix| fix.id == action.id)
                 || quiet.is_some() && !is_refuted && !is_answered,
-            group,
         })
     };
     let done = list_done_actions(state);
     let mut choices = Vec::new();
     for steps in group_close_actions(&done) {
-        let Some(first) = steps.first() else { continue };
-        let mut group: Vec<_> = steps.iter().filter_map(|step| describe(step, first.id)).collect();
+        let mut group: Vec<_> = steps.iter().copied().filter_map(describe).collect();
         // A step that nothing speaks against may have been needed for the one that gets the credit.
         let has_fix = !is_answered && group.iter().any(|choice| choice.is_selected);
         for (choice, step) in group.iter_mut().zip(steps.iter()).filter(|_| has_fix) {
