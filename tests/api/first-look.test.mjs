@@ -110,7 +110,7 @@ test("the alert's figure and chart end with its data", async (context) => {
   const [{ figure, detail, html }] = dashboard.charts.cards;
   assert.deepEqual([figure, detail], ["500", "at worst, up from 3, as of 10:01:00"]);
   assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
-  assert.match(readParts(room.axis, "now-value"), /^500 at worst, up from 3, as of 10:01:00/);
+  assert.match(readParts(room.axis, "now-value"), /^Worst value 500 up from 3 As of 10:01:00/);
   assert.equal(readParts(room.axis, "axis-threshold"), "Alerts above 100");
 });
 

@@ -154,14 +154,16 @@ impl Series<'_> {
         }
     }
 
-    /// Without a reading, the stored chart's worst value takes the place of the present one.
+    /// Without a reading, the stored chart's worst value takes the place of the present one. Its label
+    /// comes first, so that it does not read as a relapse.
     fn draw_alert_now(&self, chart: &AlertChart) -> Html {
         let is_stored = self.present.is_none_or(|present| present.points.is_empty());
+        let as_of = chart.points.last().map(|(at, _)| at.clock_on(chart.fired));
         html! {
             @if is_stored {
                 p class="now-value" {
-                    span class="figure" { (chart.figure) } " "
-                    span class="meta" { (chart.qualify_figure()) }
+                    "Worst value " span class="figure" { (chart.figure) } " " (chart.comparison) " "
+                    @if let Some(at) = as_of { span class="meta" { "As of " (at) } }
                 }
             }
             (draw_facts(self.state, self.present, &self.lanes))
