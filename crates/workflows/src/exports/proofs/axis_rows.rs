@@ -48,7 +48,7 @@ fn list_changes(state: &State, names: &Names) -> Vec<Mark> {
         let Target::Item(id) = mark.target else { return None };
         // A report names no IDs.
         let origin =
-            mark.format_time(if mark.is_between { Micros::dated_clock } else { Micros::short });
+            mark.format_time(if mark.is_between { Micros::day_time } else { Micros::short });
         Some(Mark { label: label_time(state, id)?.label, origin, ..mark })
     };
     Marks::list(state, &changes).into_iter().filter_map(relabel).collect()
