@@ -25,10 +25,11 @@ test("two close actions are offered, judged and reported together", async (conte
   const [{ ada }, slug] = [replay.server, incident.slug()];
   const read = async (path) => (await (await ada.get(path)).text()).replaceAll(/<!--.*?-->|<!>/g, "");
 
-  await context.test("the dialog groups and selects both steps", async () => {
-    const [, group] = (await read(`/i/${slug}?dialog=resolve`)).match(/class="close-fixes">(.*?)<\/fieldset>/s);
-    const boxes = group.match(/<input [^>]*>/g).map((box) => [box.match(/value="(.*?)"/)[1], box.includes(" checked")]);
-    assert.deepEqual(boxes, [["A-3", true], ["A-2", true]]);
+  await context.test("the dialog selects both steps, and leaves each its own verdict", async () => {
+    const [fixes] = (await read(`/i/${slug}?dialog=resolve`)).match(/What fixed it\?.*?<\/fieldset>/s);
+    const chosen = fixes.match(/<input [^>]*>/g).filter((box) => box.includes(" checked"));
+    assert.deepEqual(chosen.map((box) => box.match(/value="(.*?)"/)[1]), ["A-3", "A-2"]);
+    assert.doesNotMatch(fixes, /tell apart/);
     assert.equal((await incident.loadEffect("A-2")).outcome, "inconclusive");
   });
 

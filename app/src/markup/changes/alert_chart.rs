@@ -16,6 +16,7 @@ const BOTTOM: f64 = 22.0;
 const LABEL_HEIGHT: f64 = 16.0;
 /// The widths of labels in percent of the axis, in a chart of 500 px. A narrower one hides the word
 /// Baseline.
+#[cfg(feature = "ssr")]
 const DRIFT_WIDTH: f64 = 36.0;
 const IMPACT_WIDTH: f64 = 20.0;
 const ALERT_WIDTH: f64 = 8.0;
