@@ -79,14 +79,15 @@ test("a number that could match by chance is not traced, and only its author can
 
   const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.id}`);
   context.after(() => profile.close());
-  await page.getByRole("button", { name: "41 ms, not traced to the cited evidence" }).waitFor();
+  await page.getByRole("button", { name: "41 ms, in a cited line, but perhaps about something else" }).waitFor();
   assert.deepEqual(await page.locator(".number-key .number-sample").allInnerTexts(), ["Not traced"]);
   assert.equal(await page.locator(".number-status").count(), 0);
 
   await page.goto(`${server.address}/i/${server.slug}/${id}`);
   const field = page.getByRole("textbox", { name: "Finding" });
   await field.fill("It took 57 ms.");
-  await page.getByText("Not traced to the cited evidence: 57 ms").waitFor();
+  await page.getByText("In a cited line, but perhaps about something else: 57 ms").waitFor();
+  assert.equal(await page.getByText("Not traced to the cited evidence").count(), 0);
   assert.equal(await page.locator(".number-hints button").count(), 0);
   assert.deepEqual(await findBarriers(page), []);
   await field.fill(`It took 57 ms (${id}:48).`);

@@ -128,6 +128,10 @@ pub(crate) fn remove_names(sentence: &str, quantities: &mut Vec<Quantity>) {
     });
 }
 
+fn is_whole_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
 /// A number that identifies something.
 struct NamingNumber {
     end: usize,
@@ -201,14 +205,46 @@ impl<'a> Place<'a> {
         let has_location = self.after.strip_prefix(':').is_some_and(starts_with_digit);
         let is_range = self.before.ends_with('[') && self.after.starts_with([']', ':']);
         let is_label = self.before.ends_with("=\"") || self.before.ends_with("=~\"");
-        let is_item = self.before.trim().is_empty()
-            && self.is_bare()
-            && (self.after.starts_with(". ") || self.after.starts_with(") "));
         let denominator = self.after.strip_prefix('/').filter(|rest| starts_with_digit(rest));
         let ending =
             denominator.and_then(|rest| rest.trim_start_matches(char::is_numeric).get(..2));
         let is_fraction = matches!(ending, Some("rd" | "th"));
-        is_fraction || is_location || has_location || is_range || is_label || is_item
+        is_fraction || is_location || has_location || is_range || is_label || self.is_enumerator()
+    }
+
+    /// Whether it numbers an item of a list: `12. Restart` at the start, or `(1) restart` anywhere.
+    fn is_enumerator(&self) -> bool {
+        let is_closed = self.after.starts_with(") ");
+        let is_leading =
+            self.before.trim().is_empty() && (is_closed || self.after.starts_with(". "));
+        // A list within a sentence is short, whereas `errors (120) rose` has a count.
+        let is_inline = is_closed
+            && matches!(self.text.as_bytes(), [b'1'..=b'9'])
+            && (self.before.ends_with('(') || !self.before.contains('('));
+        self.is_bare() && (is_leading || is_inline)
+    }
+
+    /// Whether it is the end of a name whose start is left out, as in `web-1, -2 and -3`.
+    fn is_shortened_name(&self) -> bool {
+        let is_ending = |word: &str| word.strip_prefix('-').is_some_and(is_whole_number);
+        let is_joint = |word: &str| matches!(word, "" | "and" | "or" | "to");
+        let mut words = self.before.trim_end_matches(' ').rsplit([' ', ',']);
+        let is_listed = words.next().is_some_and(is_joint);
+        let first = words.find(|word| !is_joint(word) && !is_ending(word));
+        let name = first.and_then(|word| word.rsplit_once('-'));
+        is_ending(self.text)
+            && is_listed
+            && name.is_some_and(|(stem, number)| {
+                stem.ends_with(char::is_alphabetic) && is_whole_number(number)
+            })
+    }
+
+    /// Whether `over` may belong to the verb, as in `took over 651 partitions`.
+    pub(crate) fn may_be_taken_over(&self) -> bool {
+        let verb = self.words_before().nth(1).unwrap_or_default().to_lowercase();
+        self.is_bare()
+            && self.word_before() == "over"
+            && matches!(&*verb, "take" | "taken" | "takes" | "taking" | "took")
     }
 
     /// Whether it identifies something, as in `broker 3`, `007` and a date. `per broker 45` is an
@@ -225,7 +261,10 @@ impl<'a> Place<'a> {
         let is_distributed =
             || matches!(self.words_before().nth(1), Some("per" | "each" | "every"));
         let is_padded = matches!(self.text.as_bytes(), [b'0', b'0'..=b'9', ..]);
-        (is_numbered && !is_distributed()) || is_padded || self.is_date()
+        (is_numbered && !is_distributed())
+            || is_padded
+            || self.is_date()
+            || self.is_shortened_name()
     }
 
     fn is_date(&self) -> bool {

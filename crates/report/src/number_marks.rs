@@ -31,7 +31,7 @@ impl NumberPoints {
             }
         }
         for checked in &self.sections {
-            let numbers = checked.numbers.as_deref().unwrap_or_default();
+            let numbers = checked.numbers.as_slice();
             if !numbers.is_empty()
                 && let edits = state.read_section_edits(&checked.key)
                 && edits.written_at == checked.written_at

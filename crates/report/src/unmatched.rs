@@ -19,8 +19,6 @@ const MAX_MARKS: usize = 100;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NumberPoints {
     pub unmatched: Vec<UnmatchedNumbers>,
-    /// The texts that could not be checked this time. Their numbers may be right or wrong.
-    pub unsearched: Vec<Place>,
     /// The numbers that only evidence from an agent has.
     #[serde(default)]
     pub reported: Vec<UnmatchedNumbers>,
@@ -86,7 +84,7 @@ impl Doubt {
 }
 
 impl NumberPoints {
-    /// Adds the marks and the points of a text. `numbers` is `None` if they could not be checked.
+    /// Adds the marks and the points of a text.
     ///
     /// What an author has replaced in the report gives no point, but is marked for other documents.
     pub fn add_text(
@@ -94,18 +92,12 @@ impl NumberPoints {
         state: &State,
         place: Place,
         text: &str,
-        numbers: Option<Vec<DoubtfulNumber>>,
+        mut numbers: Vec<DoubtfulNumber>,
     ) {
-        if numbers.as_ref().is_some_and(Vec::is_empty) {
+        if numbers.is_empty() {
             return;
         }
         let printed = keep_printed(state, place, text);
-        let Some(mut numbers) = numbers else {
-            if !printed.trim().is_empty() && self.unsearched.last() != Some(&place) {
-                self.unsearched.push(place);
-            }
-            return;
-        };
         for number in numbers.iter().take(MAX_MARKS) {
             self.marks.push(NumberMark::new(
                 place,
@@ -131,18 +123,12 @@ impl NumberPoints {
 
     /// The place and the message of each point, the unmatched ones first.
     pub fn list(&self) -> impl Iterator<Item = (Place, String)> {
-        let unsearched = self.unsearched.iter().map(|place| {
-            (
-                *place,
-                format!("{} has numbers that could not be searched in time", name_place(*place)),
-            )
-        });
         let unmatched = self.unmatched.iter().map(|point| (point.place, point.message()));
         let reported = self.reported.iter().map(|UnmatchedNumbers { place, numbers }| {
             let (label, numbers) = (name_place(*place), numbers.join("; "));
             (*place, format!("{label} has numbers that are reported, not verified: {numbers}"))
         });
-        unmatched.chain(reported).chain(unsearched)
+        unmatched.chain(reported)
     }
 }
 

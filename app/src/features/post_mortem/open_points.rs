@@ -48,10 +48,7 @@ pub(super) fn OpenPoints(
         url: find_url(context, lint),
     };
     let of_numbers = move |(place, message): (Place, String)| Point {
-        group: match numbers.read().unsearched.contains(&place) {
-            true => "Numbers not searched",
-            false => "Numbers to correct or verify",
-        },
+        group: "Numbers to correct or verify",
         message,
         item: if let Place::Thing(id) = place { Some(id) } else { None },
         url: find_text_url(context, place),

@@ -10,6 +10,7 @@ export const OUTCOMES = {
   unsearched: { label: "Some evidence was not searched", tone: "", icon: "ring", mark: "unconfirmed" },
   reported: { label: "Reported by an agent, not verified", tone: "warning", icon: "ring", mark: "reported" },
   untraced: { label: "Not traced to the cited evidence", tone: "", icon: "ring", mark: "untraced" },
+  uncertain: { label: "In a cited line, but perhaps about something else", tone: "", icon: "ring", mark: "untraced" },
   contradicted: { label: "Differs from the cited evidence", tone: "warning", icon: "warn", mark: "unmatched" },
 };
 
@@ -21,10 +22,19 @@ const KEY = { confirmed: "Found in the evidence", untraced: "Not traced", unconf
  */
 export function getOutcome(number) {
   if (number.status !== "not_found") return number.status;
-  // A match that could be chance is no match.
+  // A match that could be chance is no match, but its line may be quoted beside the number.
+  if (number.reason === "ambiguous" && number.unsearched.length === 0 && isInLine(number)) return "uncertain";
   if (number.reason === "ambiguous") return number.unsearched.length > 0 ? "unsearched" : "untraced";
   if (number.reason !== "absent") return number.reason;
   return number.nearest ? "contradicted" : "untraced";
+}
+
+/**
+ * Whether a line of the evidence has the very number.
+ * @param {NotFound & { text: string }} number
+ */
+function isInLine({ text, nearest }) {
+  return Boolean(nearest?.line) && nearest?.value === Number.parseFloat(text.replaceAll(",", ""));
 }
 
 /**
@@ -128,7 +138,7 @@ function listFacts(slug, number) {
         ["Evidence", ...links(number.evidence)],
       ];
     case "not_found":
-      if (number.reason === "reported" && number.nearest) return listPlace(slug, number.nearest);
+      if (["reported", "uncertain"].includes(getOutcome(number)) && number.nearest) return listPlace(slug, number.nearest);
       if (number.reason === "absent" && number.nearest) return [["Its value", create("b", {}, number.nearest.as_written)], ...listPlace(slug, number.nearest)];
       return [["Not searched", ...links(number.unsearched)]];
   }

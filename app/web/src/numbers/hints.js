@@ -11,6 +11,7 @@ const TYPING_PAUSE_MS = 400;
 const LABELS = /** @type {const} */ ([
   ["found", "Found in the cited evidence: "],
   ["computed", "Computed: "],
+  ["uncertain", "In a cited line, but perhaps about something else: "],
   ["untraced", "Not traced to the cited evidence: "],
   ["unsearched", "Not searched: "],
   ["reported", "Reported by an agent, not verified: "],

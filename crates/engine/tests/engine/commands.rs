@@ -455,7 +455,7 @@ async fn a_slow_file_does_not_block_another_import() {
 }
 
 #[tokio::test]
-async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
+async fn numbers_past_the_deadline_are_no_open_point_and_are_searched_the_next_time() {
     let fixture = Fixture::new().await;
     let Fixture { engine, ledger, .. } = &fixture;
     let evidence = fixture.paste("first-paste", "host,errors\nweb-1,53\nweb-2,35\n").await;
@@ -470,9 +470,8 @@ async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
     let state = engine.incidents.state(ledger).await.unwrap();
     let late =
         engine.calculations.find_number_points(ledger, &state, Duration::ZERO).await.unwrap();
-    assert_eq!((late.unmatched.len(), late.unsearched.len()), (0, 1));
+    assert_eq!(late.list().count(), 0);
     let again = engine.calculations.find_number_points(ledger, &state, TIMEOUT).await.unwrap();
-    assert_eq!(again.unsearched, []);
     assert_eq!(again.unmatched.first().unwrap().numbers, ["53"]);
 }
 

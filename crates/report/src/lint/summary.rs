@@ -32,9 +32,6 @@ pub(crate) fn list_open_points(
     for point in &numbers.reported {
         points.add(point.place, "has numbers that are reported, not verified".to_owned());
     }
-    for place in &numbers.unsearched {
-        points.add(*place, "has numbers that could not be checked".to_owned());
-    }
     let is_resolved =
         state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
     let mut general = list_gaps(state);

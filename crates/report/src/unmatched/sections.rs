@@ -21,20 +21,16 @@ pub(crate) struct CheckedSection {
     pub label: String,
     /// Identifies the text that was checked.
     pub written_at: u64,
-    /// `None` if they could not be checked this time.
-    pub numbers: Option<Vec<DoubtfulNumber>>,
+    pub numbers: Vec<DoubtfulNumber>,
     pub wording: Vec<WordingFault>,
 }
 
 impl CheckedSection {
     /// Each result continues a sentence that starts with the label.
     pub(crate) fn describe_numbers(&self) -> Vec<String> {
-        let Some(numbers) = &self.numbers else {
-            return vec!["has numbers that could not be checked".to_owned()];
-        };
         let describe = |doubt: Doubt, fault: &str| {
             let mut texts: Vec<&str> = Vec::new();
-            for number in numbers.iter().filter(|number| number.doubt == doubt) {
+            for number in self.numbers.iter().filter(|number| number.doubt == doubt) {
                 if !texts.contains(&number.text.as_str()) {
                     texts.push(&number.text);
                 }
@@ -47,22 +43,20 @@ impl CheckedSection {
 }
 
 impl NumberPoints {
-    /// Adds the points of a typed section. `numbers` is `None` if they could not be checked.
+    /// Adds the points of a typed section.
     pub fn add_section(
         &mut self,
         state: &State,
         section: &SectionEdits,
-        mut numbers: Option<Vec<DoubtfulNumber>>,
+        mut numbers: Vec<DoubtfulNumber>,
     ) {
         let is_footnote = |number: &DoubtfulNumber| {
             let before = section.text.as_deref().and_then(|text| text.get(..number.offset));
             before.is_some_and(|before| before.ends_with("[^"))
         };
-        if let Some(numbers) = &mut numbers {
-            numbers.retain(|number| !is_footnote(number));
-        }
+        numbers.retain(|number| !is_footnote(number));
         let wording = check_typed_section(section);
-        if wording.is_empty() && numbers.as_ref().is_some_and(Vec::is_empty) {
+        if wording.is_empty() && numbers.is_empty() {
             return;
         }
         self.sections.push(CheckedSection {

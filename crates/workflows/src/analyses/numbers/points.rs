@@ -64,21 +64,21 @@ impl<'a> ReportCheck<'a> {
         Ok(points)
     }
 
-    /// `None` if the time is over or the evidence store has failed.
-    async fn check_text(&self, claim: &Claim) -> Result<Option<Vec<DoubtfulNumber>>, ApiError> {
+    async fn check_text(&self, claim: &Claim) -> Result<Vec<DoubtfulNumber>, ApiError> {
         let mut all = Vec::new();
         for Passage { offset, claim } in passages::split(self.checker.state, claim) {
-            let Some(mut numbers) = self.check_passage(claim).await? else { return Ok(None) };
+            let mut numbers = self.check_passage(claim).await?;
             for number in &mut numbers {
                 number.offset += offset;
             }
             all.extend(numbers);
         }
         all.sort_by_key(|number| number.offset);
-        Ok(Some(all))
+        Ok(all)
     }
 
-    async fn check_passage(&self, claim: Claim) -> Result<Option<Vec<DoubtfulNumber>>, ApiError> {
+    /// Finds nothing if the time is over or the evidence store has failed. That is not cached.
+    async fn check_passage(&self, claim: Claim) -> Result<Vec<DoubtfulNumber>, ApiError> {
         let Checker { service, ledger, state, .. } = self.checker;
         let support = Support::of(state, &claim);
         let key = TextKey {
@@ -88,10 +88,10 @@ impl<'a> ReportCheck<'a> {
         };
         let slot = service.memory.indexes.results.slot(key);
         if let Some(numbers) = slot.get().await {
-            return Ok(Some(numbers));
+            return Ok(numbers);
         }
         if support.evidence.is_empty() || !has_measurements(&slot.key().text) {
-            return Ok(Some(Vec::new()));
+            return Ok(Vec::new());
         }
         // The check is a large future, of which each caller would otherwise keep a copy on the stack.
         let checking = async {
@@ -101,13 +101,13 @@ impl<'a> ReportCheck<'a> {
         let traced = match run_until(self.deadline, checking).await.transpose()? {
             // After a failed read, a missing number may be in the evidence that was not read.
             Some(check) if check.is_conclusive() || check_reads().is_ok() => check.into_traced(),
-            _ => return Ok(None),
+            _ => return Ok(Vec::new()),
         };
         let numbers: Vec<_> = traced.iter().filter_map(find_doubt).collect();
         if has_read_all() && traced.iter().all(|number| number.reason != Some(Reason::Unsearched)) {
             slot.insert(numbers.clone()).await;
         }
-        Ok(Some(numbers))
+        Ok(numbers)
     }
 
     fn compute_revision(&self, support: &Support) -> u64 {
