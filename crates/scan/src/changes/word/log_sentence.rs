@@ -14,6 +14,10 @@ use log_explorer::RECORD_MARK;
 use service_types::changes::{PatternLead, Sentence};
 use service_types::explore::{Change, PatternRow, Severity};
 
+const GAP: &str = "[…]";
+/// Fewer words would not say what the line is about.
+const MIN_SHARED_WORDS: usize = 3;
+
 pub fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     let pattern = &lead.pattern;
     let noun = match pattern.severity {
@@ -74,7 +78,7 @@ pub(in crate::changes) fn name_pattern(
     if exception.is_empty() {
         // The code that sets the pattern apart may be in a field of the line.
         let code = template.strip_prefix(strip_code(template)).unwrap_or_default();
-        return format!("“{}”{code}", shorten_message(&strip_header(example, template)));
+        return format!("“{}”{code}", shorten_message(&strip_header(example, template), template));
     }
     let title = format!("{exception}: ");
     let message = match example.lines().rev().find_map(|line| line.rsplit_once(&title)) {
@@ -97,13 +101,23 @@ fn strip_header(line: &str, template: &str) -> String {
     line.get(start..).unwrap_or(line).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// A long message first loses a prefix such as `[Producer clientId=mail]`, which says the least.
-fn shorten_message(message: &str) -> String {
+/// A long message first loses the words that vary among the pattern's lines, which say the least.
+fn shorten_message(message: &str, template: &str) -> String {
     let shortened = shorten_quotation(message);
-    match message.strip_prefix('[').and_then(|rest| rest.split_once("] ")) {
-        Some((_, rest)) if shortened != message => format!("[…] {}", shorten_quotation(rest)),
-        _ => shortened,
+    let is_shared = |word: &&str| template.split_whitespace().any(|other| other == *word);
+    if shortened == message || message.split(' ').filter(is_shared).count() < MIN_SHARED_WORDS {
+        return shortened;
     }
+    let shared =
+        join_words(message.split(' ').map(|word| if is_shared(&word) { word } else { GAP }));
+    join_words(shorten_quotation(&shared).split(' '))
+}
+
+/// Gaps that touch become one.
+fn join_words<'a>(words: impl Iterator<Item = &'a str>) -> String {
+    let mut words: Vec<&str> = words.collect();
+    words.dedup_by(|one, other| *one == GAP && *other == GAP);
+    words.join(" ")
 }
 
 /// The frame's name without its package. A JVM lambda such as `lambda$load$0` is shown as its
@@ -210,6 +224,17 @@ mod tests {
             ..PatternRow::default()
         }));
         assert_eq!(sentence.text, "Spike in warnings: “Call failed: […] pool is empty”");
+    }
+
+    #[test]
+    fn a_long_line_keeps_the_words_that_its_pattern_shares() {
+        let path = "/rooms".repeat(30);
+        let name = name_pattern(&PatternRow {
+            template: "Served <*> 429 PUT <*>".to_owned(),
+            example: format!("Served web-1 0/0/5 429 PUT {path} HTTP/1.1"),
+            ..PatternRow::default()
+        });
+        assert_eq!(name, "“Served […] 429 PUT […]”");
     }
 
     #[test]
