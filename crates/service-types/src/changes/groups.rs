@@ -9,20 +9,21 @@ const MAX_NAMED_SERVICES: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
     Changes,
-    Logs,
     Metrics,
+    Logs,
 }
 
 impl Group {
-    /// In the order in which they are shown.
-    pub const ALL: [Self; 3] = [Self::Changes, Self::Logs, Self::Metrics];
+    /// In the order in which they are shown. The long lines of the logs come last, so that they do not
+    /// push the metrics off the first screen.
+    pub const ALL: [Self; 3] = [Self::Changes, Self::Metrics, Self::Logs];
 
     /// The heading above its lines.
     pub fn title(self) -> &'static str {
         match self {
             Self::Changes => "Latest changes",
-            Self::Logs => "New in the logs",
             Self::Metrics => "Metrics that moved",
+            Self::Logs => "New in the logs",
         }
     }
 }

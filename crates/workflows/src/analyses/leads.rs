@@ -366,10 +366,10 @@ mod tests {
         let mut posted = AlertView::default();
         Leads::read(&RecordedLeads::new(&stored)).unwrap().describe(&State::default(), &mut posted);
         let expected = [
-            "New in the logs:",
-            "• db: Logs.",
             "Metrics that moved:",
             "• api: Errors 0% → 9%.",
+            "New in the logs:",
+            "• db: Logs.",
             "Also affected: web.",
         ];
         assert_eq!(posted.order, expected);
