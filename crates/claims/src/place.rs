@@ -128,10 +128,6 @@ pub(crate) fn remove_names(sentence: &str, quantities: &mut Vec<Quantity>) {
     });
 }
 
-fn is_whole_number(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
-}
-
 /// A number that identifies something.
 struct NamingNumber {
     end: usize,
@@ -224,29 +220,6 @@ impl<'a> Place<'a> {
         self.is_bare() && (is_leading || is_inline)
     }
 
-    /// Whether it is the end of a name whose start is left out, as in `web-1, -2 and -3`.
-    fn is_shortened_name(&self) -> bool {
-        let is_ending = |word: &str| word.strip_prefix('-').is_some_and(is_whole_number);
-        let is_joint = |word: &str| matches!(word, "" | "and" | "or" | "to");
-        let mut words = self.before.trim_end_matches(' ').rsplit([' ', ',']);
-        let is_listed = words.next().is_some_and(is_joint);
-        let first = words.find(|word| !is_joint(word) && !is_ending(word));
-        let name = first.and_then(|word| word.rsplit_once('-'));
-        is_ending(self.text)
-            && is_listed
-            && name.is_some_and(|(stem, number)| {
-                stem.ends_with(char::is_alphabetic) && is_whole_number(number)
-            })
-    }
-
-    /// Whether `over` may belong to the verb, as in `took over 651 partitions`.
-    pub(crate) fn may_be_taken_over(&self) -> bool {
-        let verb = self.words_before().nth(1).unwrap_or_default().to_lowercase();
-        self.is_bare()
-            && self.word_before() == "over"
-            && matches!(&*verb, "take" | "taken" | "takes" | "taking" | "took")
-    }
-
     /// Whether it identifies something, as in `broker 3`, `007` and a date. `per broker 45` is an
     /// amount.
     pub fn is_name(&self) -> bool {
@@ -261,10 +234,7 @@ impl<'a> Place<'a> {
         let is_distributed =
             || matches!(self.words_before().nth(1), Some("per" | "each" | "every"));
         let is_padded = matches!(self.text.as_bytes(), [b'0', b'0'..=b'9', ..]);
-        (is_numbered && !is_distributed())
-            || is_padded
-            || self.is_date()
-            || self.is_shortened_name()
+        (is_numbered && !is_distributed()) || is_padded || self.is_date()
     }
 
     fn is_date(&self) -> bool {

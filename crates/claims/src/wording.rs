@@ -15,7 +15,7 @@ pub(crate) use clauses::{cut_last_clause, is_one_clause};
 
 use super::words::{HIGHEST, LOWEST, MEAN, MEDIAN, Numerals, visit_words};
 use bounds::{AT_LEAST, read_bound};
-use clauses::{Clause, cut_other_event, find_own_end, find_own_start, split};
+use clauses::{Clause, find_own_end, find_own_start, split};
 use intervals::is_time_apart;
 use roles::{has_superlative, read_role};
 
@@ -177,10 +177,8 @@ impl Wording {
 
         let (lead, trail) = (own_before.to_lowercase(), own_after.to_lowercase());
         let clause = Clause::cut(&lead, &trail);
-        let mut clauses = vec![
-            format!("{} {}", clause.lead_text, clause.trail_text),
-            format!("{lead} {}", cut_other_event(&trail)),
-        ];
+        let mut clauses =
+            vec![format!("{} {}", clause.lead_text, clause.trail_text), format!("{lead} {trail}")];
         clauses.extend(before.rsplit(PLACEHOLDER).map(str::to_lowercase));
         let word_before = clause.lead.last().copied().unwrap_or_default();
         let word_after = clause.trail.first().copied().unwrap_or_default();

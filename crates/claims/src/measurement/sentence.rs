@@ -83,11 +83,7 @@ impl<'a> Sentence<'a> {
         let end = self.words.floor_char_boundary(quantity.end + CONTEXT_BYTES);
         let before = self.words.get(start..quantity.start).unwrap_or_default();
         let after = self.words.get(quantity.end..end).unwrap_or_default();
-        let mut wording = Wording::read(before, after);
-        // It is either the exact count or a lower bound, and `at least` covers both.
-        if let Some(bound) = &mut wording.bound {
-            bound.is_inclusive |= place.may_be_taken_over();
-        }
+        let wording = Wording::read(before, after);
 
         let mut clocks = self.list_clocks(start..end);
         let period = self.find_period(&clocks, quantity);
@@ -294,29 +290,17 @@ mod tests {
     }
 
     #[test]
-    fn enumerators_and_shortened_names_are_no_measurements() {
+    fn enumerators_are_no_measurements() {
         for (text, expected) in [
             ("(1) Approve it. (2) Wait 5 min.", "5 min"),
             ("We should (1) approve it and (2) wait 5 min.", "5 min"),
             ("Next: 1) approve it, 2) wait 5 min.", "5 min"),
             ("The errors (120) rose (from 3) again.", "120; 3"),
-            ("replicator-1 and -2 each fetch 4,742 partitions.", "4,742"),
-            ("web-1, -2, and -3 had 12.", "12"),
-            ("The skew of web-1 was -2 and -3.", "-2; -3"),
-            ("The skews are web-1 -2, web-2 -3.", "-2; -3"),
         ] {
             let numbers = extract(text, &[]).measurements;
             let texts: Vec<_> = numbers.iter().map(|number| number.text.as_str()).collect();
             assert_eq!(texts.join("; "), expected, "{text}");
         }
-    }
-
-    #[test]
-    fn a_count_that_is_taken_over_may_be_exact() {
-        assert!(measure("broker-a took over 651 of their partitions").matches(651.0));
-        assert!(!measure("broker-a took over 651 of their partitions").matches(650.0));
-        assert!(!measure("broker-a had over 651 partitions").matches(651.0));
-        assert!(!measure("It took over 651 ms").matches(651.0));
     }
 
     #[test]

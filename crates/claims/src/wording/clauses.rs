@@ -9,8 +9,6 @@ use super::PLACEHOLDER;
 
 const CLAUSE_BREAKS: [&str; 8] =
     [", ", "; ", " and ", " but ", ", yet ", " while ", " against ", " versus "];
-/// After a comma, these start a clause about another event.
-const CONJUNCTIONS: [&str; 7] = ["after", "because", "before", "once", "since", "until", "when"];
 
 /// The words between a number and the nearest clause breaks.
 pub(super) struct Clause<'a> {
@@ -44,12 +42,6 @@ pub(super) fn find_own_start(before: &str) -> &str {
 /// Between two numbers, the words before the first break belong to the first.
 pub(super) fn find_own_end(after: &str) -> &str {
     after.split_once(PLACEHOLDER).map_or(after, |(gap, _)| cut_first_clause(gap))
-}
-
-/// Leaves out a clause such as `, once web-1 was blocked`, which does not say whose number it is.
-pub(super) fn cut_other_event(after: &str) -> &str {
-    let starts = CONJUNCTIONS.iter().filter_map(|word| after.find(&format!(", {word} ")));
-    after.get(..starts.min().unwrap_or(after.len())).unwrap_or(after)
 }
 
 pub(crate) fn cut_last_clause(text: &str) -> &str {

@@ -56,22 +56,6 @@ fn a_named_row_is_found_although_its_column_has_no_unit() {
 }
 
 #[test]
-fn a_host_in_a_clause_about_another_event_is_not_the_subject() {
-    let cited = cite_text(
-        "2026-04-07T19:12:30Z WARN host=oak has 12 waiting requests\n\
-         2026-04-07T19:12:37Z INFO host=elm published a batch in 23298 ms\n",
-    );
-    let text = "Batches slowed to 23298 ms at 19:12:37, once oak was blocked.";
-    assert_outcomes(&cited, &[(text, "found")]);
-    let altered = [
-        "Batches slowed to 23289 ms at 19:12:37, once oak was blocked.",
-        "Batches slowed to 23298 ms at 19:12:37, on oak.",
-        "Batches of oak slowed to 23298 ms at 19:12:37, once elm was blocked.",
-    ];
-    assert_none_found(&cited, &altered);
-}
-
-#[test]
 fn each_value_of_a_wide_cited_row_is_found() {
     let mut cited = cite_text(
         "host,jan,feb,mar,apr,jun,jul,aug,sep,oct,nov,dec\n\
