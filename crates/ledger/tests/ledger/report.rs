@@ -254,7 +254,7 @@ fn the_story_has_what_the_conclusion_cites_and_each_answer_follows_its_question(
     let mut fixture = investigated();
     let ask = QuestionCommand::Ask {
         stream: "metrics".into(),
-        text: "Are old segments kept? The dashboard counts them.".into(),
+        text: "Are old segments kept?".into(),
         window: None,
         component: None,
         metric: None,

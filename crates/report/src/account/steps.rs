@@ -297,18 +297,9 @@ fn add_question(state: &State, finding: Option<FindingId>, text: String) -> Stri
     let mut questions = answered.filter_map(|id| state.questions.get(id));
     match questions.find(|question| !is_observation(state, question)) {
         Some(question) if !state.predates_editor() => {
-            format!("**Question:** {} **Answer:** {text}", quote_question(question))
+            format!("**Question:** {} **Answer:** {text}", single_line(&question.text))
         }
         _ => text,
-    }
-}
-
-/// What follows the last question mark is a hint for whoever answers, so it is left out.
-fn quote_question(question: &Question) -> String {
-    let line = single_line(&question.text);
-    match line.rsplit_once("? ") {
-        Some((asked, hint)) if !hint.ends_with('?') => format!("{asked}?"),
-        _ => line,
     }
 }
 
