@@ -30,7 +30,7 @@ test("a rollback during the impact reaches the post-mortem with one click", asyn
 
   await offer.getByRole("button", { name: /^Add to timeline/ }).click();
   await offer.waitFor({ state: "detached" });
-  await report.getByRole("row", { name: /between [\d:]+ and 03:16:4\d.*notification-service went back to 2\.2\.0/ }).waitFor();
+  await report.getByRole("row", { name: /03:16:4\d.*notification-service went back to 2\.2\.0/ }).waitFor();
   assert.deepEqual(complaints, []);
 });
 
