@@ -14,7 +14,8 @@ use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
 use ledger::model::event::Milestone;
-use ledger::rules::MilestoneTime;
+use ledger::model::state::State;
+use ledger::rules::{Impact, ImpactTime, MilestoneTime};
 use leptos::prelude::*;
 use views::timeline_feeds::Feed;
 
@@ -34,6 +35,7 @@ fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
     let offset = live_view(time.describe_offset(None), move |live| {
         Some(time.describe_offset(Some(&live.state)))
     });
+    let hedge = live_view("", move |live| Some(find_hedge(&live.state, time)));
     let entry = time.moment.map(|id| id.to_string());
     let (dialog, param) = match (&entry, time.milestone) {
         (Some(id), _) => ("edit-entry", Some(("item", id.as_str()))),
@@ -51,10 +53,16 @@ fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
     view! {
         <li class="row milestone">
             <div class="grow">{label} " " <span class="meta">{move || offset.get()}</span></div>
-            {time.at.map(short_time)} {control}
+            <span class="meta">{hedge}{time.at.map(short_time)}</span> {control}
         </li>
     }
     .into_any()
+}
+
+/// The word before the time of an onset that is only estimated.
+fn find_hedge(state: &State, time: MilestoneTime) -> &'static str {
+    let start = Impact::of(state).start.filter(|start| Some(start.at()) == time.at);
+    start.filter(|_| time.milestone == Milestone::Onset).map_or("", ImpactTime::hedge)
 }
 
 /// Queries whose results were imported, and can be refreshed up to now.
