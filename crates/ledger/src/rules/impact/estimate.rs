@@ -1,8 +1,9 @@
 //! Completes the recorded periods of impact from the episodes of the incident's rules.
 //!
-//! The impact pauses between two episodes. Unless somebody has recorded its end, it ends where the
-//! alert's metric is back in its usual range, or else when the alert cleared. No end is estimated while
-//! a rule holds, or while its recovery is in doubt.
+//! A period stays whole if both its ends are timeline entries. Otherwise the impact pauses between two
+//! episodes. Unless somebody has recorded its end, it ends where the alert's metric is back in its usual
+//! range, or else when the alert cleared. No end is estimated while a rule holds, or while its recovery
+//! is in doubt.
 //!
 //! For example, a backlog falls below its alert's threshold at 18:15:10, the alert clears at 18:15:47,
 //! and the backlog is gone at 18:16:10. The impact ends at about 18:16:10.
@@ -146,7 +147,9 @@ impl Impact {
         };
         let next_starts = recorded.iter().skip(1).map(|next| Some(next.began)).chain([None]);
         for (period, next_start) in recorded.iter().zip(next_starts) {
-            if period.ended.is_some() && is_given(period) {
+            let has_entry = |at: Micros| self.date(at).has_entry();
+            let is_whole = |end| is_given(period) || (has_entry(period.began) && has_entry(end));
+            if period.ended.is_some_and(is_whole) {
                 self.periods.push(*period);
                 continue;
             }
