@@ -24,24 +24,38 @@ pub struct Course {
 pub struct Step {
     at: Micros,
     is_up: bool,
+    /// The value that lies halfway between the two levels.
+    middle: f64,
+}
+
+impl Step {
+    /// Whether the series has made most of the move with this sample.
+    fn is_made_by(self, sample: Sample) -> bool {
+        self.at <= sample.at && (sample.value > self.middle) == self.is_up
+    }
 }
 
 impl Shift<'_> {
     /// `None` unless the series moved to another level at once.
     pub fn to_step(&self) -> Option<Step> {
         let (before, after) = self.values();
-        let step = Step { at: self.began, is_up: after > before };
+        let step = Step { at: self.began, is_up: after > before, middle: before.midpoint(after) };
         matches!(self.kind, ShiftKind::Step | ShiftKind::Reset).then_some(step)
     }
 }
 
 impl Course {
-    /// `None` without samples. A step outside their time is left out.
+    /// `None` without samples. A step outside their time is left out. A step is dated by its main move,
+    /// because the first sample that differs may lie in a slight drift before it.
     pub fn new(samples: impl IntoIterator<Item = Sample>, step: Option<Step>) -> Option<Self> {
         let mut samples = samples.into_iter();
         let first = samples.next()?;
         let (mut low, mut high, mut last) = (first, first, first);
+        let detected = step.filter(|step| first.at < step.at);
+        let mut step = None;
         for sample in samples {
+            let made = detected.filter(|step| step.is_made_by(sample));
+            step = step.or(made.map(|step| Step { at: sample.at, ..step }));
             if sample.value < low.value {
                 low = sample;
             } else if sample.value > high.value {
@@ -58,7 +72,7 @@ impl Course {
             extreme: (above.max(below) > MIN_EXCESS * spread).then_some(extreme),
             last,
             is_constant: spread == 0.0,
-            step: step.filter(|step| first.at < step.at && step.at <= last.at),
+            step,
         })
     }
 
@@ -92,7 +106,7 @@ impl Course {
             ),
             None => format!("was {} and {}", format(first), format(last)),
         };
-        let Some(Step { at, is_up }) = self.step else { return values };
+        let Some(Step { at, is_up, .. }) = self.step else { return values };
         let direction = if is_up { "up" } else { "down" };
         format!("{values}, with a step {direction} at {}", format_time(at))
     }
@@ -131,5 +145,23 @@ impl<'a> StatedCourse<'a> {
             None => word.to_owned(),
         });
         words.collect::<Vec<_>>().join(" ")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_is_dated_by_its_main_move() {
+        let values = [70.0, 70.0, 90.0, 95.0, 7000.0, 7000.0];
+        let samples =
+            (0..).zip(values).map(|(secs, value)| Sample { at: Micros::from_secs(secs), value });
+        let detected = Step { at: Micros::from_secs(2), is_up: true, middle: 3535.0 };
+        let course = Course::new(samples, Some(detected)).unwrap();
+        assert_eq!(
+            course.describe(|sample| sample.value.to_string(), |at| at.secs().to_string()),
+            "was 70 at 0 and 7000 at 5, with a step up at 4"
+        );
     }
 }
