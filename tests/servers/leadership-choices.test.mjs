@@ -21,15 +21,18 @@ async function readDisplay({ ada }, slug, params = {}) {
   return JSON.parse(view.result.details);
 }
 
-/** Records the page's draft as the cause, and returns its numbers that were not traced and the post-mortem. */
+/** Records the page's draft as the cause, and returns its numbers that were not traced, in the form or afterwards, and the post-mortem. */
 async function recordDraft({ ada }, { slug, call }, { dashboard: { page } }, settings = {}) {
   const [{ claim, cites }] = page.sheets;
-  const fields = Object.entries({ of: page.ask.of, minute: page.ask.at, ...settings }).map(([name, value]) => [`settings[${name}]`, value]);
-  const form = { slug, stream, text: claim, evidence: cites.join(" "), analysis: "leadership", ...Object.fromEntries(fields) };
+  const prefix = (start, values) => Object.fromEntries(Object.entries(values).map(([name, value]) => [`${start}[${name}]`, value]));
+  const chosen = { of: page.ask.of, minute: page.ask.at, ...settings };
+  const draft = { ...prefix("claims[0][cites]", cites), ...prefix("claims[0][page][settings]", chosen) };
+  const [unsaved] = await ada.send("check-numbers", { slug, "claims[0][text]": claim, "claims[0][page][analysis]": "leadership", ...draft });
+  const form = { slug, stream, text: claim, evidence: cites.join(" "), analysis: "leadership", ...prefix("settings", chosen) };
   const { ids: [id] } = await ada.send("record-drafted-finding", form);
   await ada.send("pin", { slug, id, pinned: "true" });
   const { numbers } = await call(`/items/${id}`);
-  return { untraced: numbers.filter(({ status }) => status === "not_found"), report: await call("/exports/post-mortem?format=markdown") };
+  return { untraced: [...unsaved, ...numbers].filter(({ status }) => status === "not_found"), report: await call("/exports/post-mortem?format=markdown") };
 }
 
 test("chosen partitions in stored evidence", async (context) => {

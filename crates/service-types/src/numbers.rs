@@ -2,6 +2,7 @@
 
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId};
+use ledger::model::linked_runs::AnalysisRequest;
 use serde::{Deserialize, Serialize};
 
 /// A recorded text or a draft.
@@ -11,6 +12,15 @@ pub struct Claim {
     /// What it cites besides the IDs in `text`. An item stands for everything that it cites.
     #[serde(default)]
     pub cites: Vec<AnyId>,
+    /// The page that drafted a text which is not saved yet.
+    #[serde(default)]
+    pub page: Option<AnalysisRequest>,
+}
+
+impl Claim {
+    pub fn new(text: String, cites: Vec<AnyId>) -> Self {
+        Self { text, cites, page: None }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

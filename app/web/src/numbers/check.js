@@ -17,7 +17,8 @@
  * @property {Origin | null} nearest
  * @property {string[]} unsearched
  * @typedef {{ text: string, offset: number } & (Found | Computed | NotFound)} CheckedNumber
- * @typedef {{ text: string, cites: string[] }} Claim
+ * @typedef {{ analysis: string, settings: [string, string][] }} Page the analysis that drafted a text, with its settings by name
+ * @typedef {{ text: string, cites: string[], page?: Page }} Claim
  * @typedef {{ slug: string, claim: Claim, resolve(numbers: CheckedNumber[] | undefined): void }} Request
  */
 
@@ -62,9 +63,12 @@ async function sendWaiting() {
  */
 async function post(slug, claims) {
   const body = new URLSearchParams({ slug });
-  claims.forEach(({ text, cites }, position) => {
+  claims.forEach(({ text, cites, page }, position) => {
     body.append(`claims[${position}][text]`, text);
     cites.forEach((id, index) => body.append(`claims[${position}][cites][${index}]`, id));
+    if (!page) return;
+    body.append(`claims[${position}][page][analysis]`, page.analysis);
+    for (const [name, value] of page.settings) body.append(`claims[${position}][page][settings][${name}]`, value);
   });
   const response = await fetch("/rpc/check-numbers", { method: "POST", body });
   return response.ok ? response.json() : [];

@@ -3,7 +3,7 @@
 import { check } from "./check.js";
 import { create, describeContradiction, getOutcome, listNotFound, renderStatus } from "./explain.js";
 
-/** @import { CheckedNumber } from "./check.js" */
+/** @import { CheckedNumber, Page } from "./check.js" */
 
 const TYPING_PAUSE_MS = 400;
 
@@ -65,7 +65,23 @@ const isTextField = (field) => field instanceof HTMLInputElement || field instan
 function readClaim(form, field) {
   const fields = new FormData(form);
   const cited = [...fields.getAll("evidence"), ...fields.getAll("finding")].join(" ");
-  return { text: isTextField(field) ? field.value : "", cites: [...(cited.match(/\b[EF]-[1-9]\d{0,8}\b/g) ?? [])] };
+  return { text: isTextField(field) ? field.value : "", cites: [...(cited.match(/\b[EF]-[1-9]\d{0,8}\b/g) ?? [])], page: readPage(fields) };
+}
+
+/**
+ * The settings with which an analysis drafted the form's text. The check tries its defaults anyway.
+ * @param {FormData} fields
+ * @returns {Page | undefined}
+ */
+function readPage(fields) {
+  /** @type {Page["settings"]} */
+  const settings = [];
+  fields.forEach((value, field) => {
+    const name = field.match(/^settings\[(.+)\]$/)?.[1];
+    if (name && typeof value === "string") settings.push([name, value]);
+  });
+  const analysis = fields.get("analysis");
+  return typeof analysis === "string" && settings.length > 0 ? { analysis, settings } : undefined;
 }
 
 /**

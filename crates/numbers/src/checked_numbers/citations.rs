@@ -19,7 +19,7 @@ pub struct Support {
     pub evidence: Vec<EvidenceId>,
     pub lines: Vec<(EvidenceId, u32)>,
     pub findings: Vec<Claim>,
-    /// The pages that drafted those findings, if they had settings of their own.
+    /// The pages that drafted the claim or those findings, if they had settings of their own.
     pub pages: Vec<AnalysisRequest>,
     /// The sentence with the measured values of each action, which a drafted status quotes.
     pub verdicts: Vec<Draft>,
@@ -30,7 +30,7 @@ impl Support {
     pub fn of(state: &State, claim: &Claim) -> Self {
         let mut queue = VecDeque::from(citations(&claim.text));
         queue.extend(claim.cites.iter().map(|id| (*id, None)));
-        let mut support = Self::default();
+        let mut support = Self { pages: claim.page.iter().cloned().collect(), ..Self::default() };
         let mut seen = BTreeSet::new();
         while let Some((id, line)) = queue.pop_front() {
             if let (AnyId::EvidenceId(id), Some(line)) = (id, line) {
@@ -105,23 +105,21 @@ pub fn list_claims_of(state: &State, id: AnyId) -> Vec<Claim> {
     let claims = match id {
         AnyId::FindingId(finding) => state.findings.get(&finding).map(|finding| {
             let texts = [finding.text.as_str()].into_iter().chain(state.title(id));
-            texts.map(|text| Claim { text: text.to_owned(), cites: vec![id] }).collect()
+            texts.map(|text| Claim::new(text.to_owned(), vec![id])).collect()
         }),
         AnyId::QuestionId(id) => {
             let latest = state.questions.get(&id).and_then(|question| question.answers.last());
-            latest.map(|answer| {
-                vec![Claim { text: answer.text.clone(), cites: list_answer_cites(answer) }]
-            })
+            latest.map(|answer| vec![Claim::new(answer.text.clone(), list_answer_cites(answer))])
         }
         AnyId::ParagraphId(id) => state.paragraphs.get(&id).map(|paragraph| {
             let heads = paragraph
                 .versions
                 .iter()
                 .filter(|version| paragraph.heads.contains(&version.stamp.seq));
-            heads.map(|version| Claim { text: version.text.clone(), cites: Vec::new() }).collect()
+            heads.map(|version| Claim::new(version.text.clone(), Vec::new())).collect()
         }),
         AnyId::ActionId(action) => (state.actions.get(&action))
-            .map(|action| vec![Claim { text: action.text.clone(), cites: vec![id] }]),
+            .map(|action| vec![Claim::new(action.text.clone(), vec![id])]),
         _ => None,
     };
     claims.unwrap_or_default()
@@ -133,12 +131,11 @@ pub fn list_claims(state: &State) -> Vec<(Place, Claim)> {
     for hypothesis in explanations(state) {
         if state.find_conclusion(hypothesis.id).is_some() {
             let id = AnyId::from(hypothesis.id);
-            claims
-                .push((Place::Thing(id), Claim { text: hypothesis.text.clone(), cites: vec![id] }));
+            claims.push((Place::Thing(id), Claim::new(hypothesis.text.clone(), vec![id])));
         }
         for step in state.steps(hypothesis.id) {
             let cites: Vec<_> = step.finding.map(AnyId::from).into_iter().collect();
-            claims.push((Place::Thing(hypothesis.id.into()), Claim { text: step.text, cites }));
+            claims.push((Place::Thing(hypothesis.id.into()), Claim::new(step.text, cites)));
         }
     }
     let items = (state.findings.keys().copied().map(AnyId::from))
@@ -157,7 +154,7 @@ pub fn list_claims(state: &State) -> Vec<(Place, Claim)> {
 fn find_reasoning(state: &State, id: AnyId) -> Option<Claim> {
     let AnyId::FindingId(finding) = id else { return None };
     let text = state.findings.get(&finding)?.reasoning.clone()?;
-    (!state.predates_editor()).then(|| Claim { text, cites: vec![id] })
+    (!state.predates_editor()).then(|| Claim::new(text, vec![id]))
 }
 
 /// The summaries and the written sections. They cite only what their text names.
@@ -171,7 +168,7 @@ fn list_section_claims(state: &State) -> Vec<(Place, Claim)> {
     ];
     let parts = state.parts.iter().map(|(part, text)| (Place::Part(*part), Some(&**text)));
     let to_claim = |(place, section): (Place, Option<&AuthoredText>)| {
-        Some((place, Claim { text: section?.text.clone(), cites: Vec::new() }))
+        Some((place, Claim::new(section?.text.clone(), Vec::new())))
     };
     summaries.into_iter().chain(parts).filter_map(to_claim).collect()
 }

@@ -136,7 +136,7 @@ async fn record_conclusion(
 
     let mut claims = list_step_claims(steps);
     let texts = impact.iter().chain([&summary]);
-    claims.extend(texts.map(|text| Claim { text: text.clone(), cites: Vec::new() }));
+    claims.extend(texts.map(|text| Claim::new(text.clone(), Vec::new())));
 
     let batch = Batch::with_dependents(commands, move |created| {
         let mut commands = Vec::new();

@@ -127,7 +127,7 @@ pub(super) async fn check_text(
     evidence: &[EvidenceId],
 ) -> Option<Vec<Measurement>> {
     let cites = evidence.iter().copied().map(AnyId::from).collect();
-    check(context, &[Claim { text, cites }]).await
+    check(context, &[Claim::new(text, cites)]).await
 }
 
 /// `None` if the check fails: an error would invite a retry of a write that has succeeded.

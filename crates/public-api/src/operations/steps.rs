@@ -70,10 +70,8 @@ pub(super) fn parse_steps(context: &Context, input: Vec<NewStep>) -> Result<Vec<
 }
 
 pub(super) fn list_step_claims(steps: Vec<Step>) -> Vec<Claim> {
-    let to_claim = |step: Step| Claim {
-        text: step.text,
-        cites: step.finding.into_iter().map(Into::into).collect(),
-    };
+    let to_claim =
+        |step: Step| Claim::new(step.text, step.finding.into_iter().map(Into::into).collect());
     steps.into_iter().map(to_claim).collect()
 }
 

@@ -69,5 +69,8 @@ fn read_caption(source: &str, found: &FoundFigure, cites: Vec<AnyId>) -> Option<
     // The check prefers the lines that a text cites.
     let quoted = found.figure.evidence.map_or(subject, AnyId::from);
     text.extend(found.figure.lines.iter().map(|line| format!("\n{quoted}:{line}")));
-    Some(Passage { offset: found.range.start + CAPTION_START.len(), claim: Claim { text, cites } })
+    Some(Passage {
+        offset: found.range.start + CAPTION_START.len(),
+        claim: Claim::new(text, cites),
+    })
 }

@@ -56,7 +56,7 @@ impl<'a> ReportCheck<'a> {
             // A section can start from the record's sentence about what followed an action.
             let cited = citations(&text).into_iter();
             let cites = cited.flat_map(|(id, _)| passages::list_measurements(state, id)).collect();
-            points.add_section(state, &section, self.check_text(&Claim { text, cites }).await?);
+            points.add_section(state, &section, self.check_text(&Claim::new(text, cites)).await?);
         }
         for (place, claim) in list_claims(state) {
             points.add_text(state, place, &claim.text, self.check_text(&claim).await?);
