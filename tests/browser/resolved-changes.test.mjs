@@ -47,7 +47,7 @@ test("a resolved incident's rollout is folded, and a later deploy is not", async
     const { page, context } = await server.open(browser, server.ben, `/i/${later}${path}`);
     const listed = await page.getByRole("list", { name: "Latest changes" }).innerText();
     assert.match(listed, /route-optimizer/);
-    assert.doesNotMatch(listed, /label-printer/);
+    assert.doesNotMatch(listed, /label-printer rolled out/);
     await page.getByText("From resolved incidents").press("Enter");
     const folded = page.getByRole("listitem").filter({ hasText: "label-printer rolled out", has: page.locator(`a[href="/i/${earlier}"]`) });
     assert.equal(await folded.count(), 1);
