@@ -65,8 +65,7 @@ pub trait CalculationService: Send + Sync {
         claims: &[Claim],
     ) -> Result<Vec<Vec<TracedNumber>>, ApiError>;
 
-    /// The numbers in `state` that are open points of the post-mortem, and the texts that could not
-    /// be checked in time.
+    /// The numbers in `state` that are open points of the post-mortem.
     async fn list_number_points(
         &self,
         session: &Session,

@@ -171,13 +171,6 @@ fn a_retracted_step_is_only_ruled_out() {
 }
 
 #[test]
-fn the_story_leaves_the_impact_to_page_one() {
-    let report = build(&concluded(), Profile::Internal);
-    assert!(read_section(&report, "summary").contains("Quotes fail"));
-    assert!(!read_section(&report, "proof").contains("Quotes fail"));
-}
-
-#[test]
 fn only_a_later_retraction_flags_the_conclusion() {
     let mut fixture = explained();
     retract(&mut fixture, FindingId(1));

@@ -156,13 +156,12 @@ impl<'a> StepWriter<'a> {
 
     fn list_written_steps(&mut self, cause: &Hypothesis, format: &TimeFormat) -> Vec<OrderedStep> {
         let state = self.state;
-        let shown = list_shown_steps(state, cause.id);
+        let (own, shown) = (state.steps(cause.id), list_shown_steps(state, cause.id));
         let rows = list_steps(state, cause);
         let mut steps = Vec::new();
         for (step, row) in shown.iter().zip(&rows).filter(|(_, row)| !row.is_retracted) {
             if let Some(finding) = step.finding.and_then(|id| state.findings.get(&id))
-                && step.role == StepRole::Impact
-                && step.text.is_empty()
+                && !own.contains(step)
                 && !state.predates_editor()
                 && quotes_as_impact(state, finding)
             {
