@@ -24,14 +24,19 @@ impl MetricHistory {
         samples.first().filter(|first| first.secs <= stop)?;
         let limit = find_usual_limit(&subject, stop)?;
         let newest = samples.last()?.secs;
-        let stays_usual = |sample: &&Sample| {
+        let stays_usual = |sample: &Sample| {
             let end = sample.secs + self.hold_secs;
             let level = measure_level(select(samples, sample.secs - 1, end));
             sample.value <= limit && end <= newest && level.is_some_and(|level| level <= limit)
         };
-        let returned = select(samples, stop, newest).iter().find(stays_usual)?.secs - self.lag_secs;
+        let later = select(samples, stop, newest);
+        let (unusual, usual) = later.split_at_checked(later.iter().position(stays_usual)?)?;
+        let spacing_secs = self.interval_secs + self.step_secs;
+        // A gap in the samples does not show that the metric stayed unusual.
+        let latest = unusual.last().map_or(stop, |sample| sample.secs) + spacing_secs;
+        let returned = usual.first()?.secs.min(latest) - self.lag_secs;
         // A metric that returns with its next sample has one time for both.
-        let is_later = stop + self.interval_secs + self.step_secs < returned;
+        let is_later = stop + spacing_secs < returned;
         Some(if is_later { Micros::from_secs(returned) } else { stopped })
     }
 }
