@@ -122,7 +122,7 @@ for (const recording of RECORDINGS) {
   });
 }
 
-test("if nothing stands out, the nearest services are offered as within noise, and not as leads", async (context) => {
+test("if nothing stands out, only What changed lists the nearest services, as within noise", async (context) => {
   // From 50 to 90 ms, which is less than the factor of three that stands out.
   const labels = '{job="orders",instance="orders:80",http_response_status_code="200"}';
   const server = await startOnSamples(context, [
@@ -133,7 +133,8 @@ test("if nothing stands out, the nearest services are offered as within noise, a
   const { headline, leads } = await server.waitForEnd(slug);
   assert.deepEqual([headline, leads], ["Nothing stands out from the baseline.", []]);
   const screen = await loadRoom(server.ada, slug);
-  assert.match(screen.leads, /within noise.*orders/s);
+  assert.doesNotMatch(screen.leads, /orders/);
+  assert.match(await (await server.ada.get(`/i/${slug}/changes`)).text(), /orders.*within noise/s);
 });
 
 async function runPass(context) {
