@@ -1,5 +1,7 @@
 //! Times and durations, in milliseconds.
 
+use promql_parser::util::parse_duration;
+
 /// How old the sample of an instant selector may be. This is Prometheus's default.
 pub(crate) const LOOKBACK_MS: i64 = 5 * 60_000;
 /// Prometheus's default, which is also the step of a subquery that names none.
@@ -9,35 +11,15 @@ pub(crate) const MAX_DURATION_MS: i64 = i64::MAX / 1_000_000;
 /// The largest whole number that a float holds exactly. No sum of durations makes it overflow.
 pub(crate) const MAX_TIME_MS: i64 = 1 << f64::MANTISSA_DIGITS;
 
-const DAY_MS: i64 = 86_400_000;
-/// In the order in which a duration must name them.
-const UNITS: [(&str, i64); 7] = [
-    ("y", 365 * DAY_MS),
-    ("w", 7 * DAY_MS),
-    ("d", DAY_MS),
-    ("h", 3_600_000),
-    ("m", 60_000),
-    ("s", 1_000),
-    ("ms", 1),
-];
-
 /// Reads a duration such as `1h30m`.
 pub(crate) fn parse_duration_ms(text: &str) -> Option<i64> {
-    let mut units = UNITS.iter();
-    let (mut rest, mut total_ms) = (text, 0_i64);
-    loop {
-        let (count, after) = rest.split_at(rest.find(|next: char| !next.is_ascii_digit())?);
-        let unit_len = after.find(|next: char| next.is_ascii_digit()).unwrap_or(after.len());
-        let (unit, after) = after.split_at(unit_len);
-        let (_, unit_ms) = units.find(|(name, _)| *name == unit)?;
-        // `promql-parser` would read a larger count as zero.
-        let count: u32 = count.parse().ok()?;
-        total_ms = total_ms.checked_add(unit_ms.checked_mul(count.into())?)?;
-        if after.is_empty() {
-            return (total_ms <= MAX_DURATION_MS).then_some(total_ms);
-        }
-        rest = after;
+    // `promql-parser` reads a larger count as zero, and panics on a negative number.
+    let mut counts = text.split(['y', 'w', 'd', 'h', 'm', 's']).filter(|count| !count.is_empty());
+    if counts.any(|count| count.parse::<u32>().is_err()) {
+        return None;
     }
+    let duration_ms = i64::try_from(parse_duration(text).ok()?.as_millis()).ok()?;
+    (duration_ms <= MAX_DURATION_MS).then_some(duration_ms)
 }
 
 pub fn to_secs(duration_ms: i64) -> f64 {
@@ -48,4 +30,18 @@ pub fn to_secs(duration_ms: i64) -> f64 {
 #[expect(clippy::cast_possible_truncation, reason = "the range is checked first")]
 pub fn truncate(value: f64) -> Option<i64> {
     (value.abs() < i64::MAX as f64).then_some(value as i64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_are_those_of_prometheus() {
+        let read = ["1m", "1h30m5ms", "1y"].map(parse_duration_ms);
+        assert_eq!(read, [Some(60_000), Some(5_400_005), Some(31_536_000_000)]);
+        for text in ["", "1M", "1s1m", "1.5m", "-5", "inf", "300y", "4294967296s1ms"] {
+            assert_eq!(parse_duration_ms(text), None, "{text}");
+        }
+    }
 }
