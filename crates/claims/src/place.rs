@@ -6,6 +6,7 @@
 
 use super::tokens::{Quantity, starts_with_digit};
 use super::unit::{Dimension, Unit};
+use evidence::time::is_month_name;
 
 /// How far the context of a number reaches within its sentence, in bytes.
 const CONTEXT_BYTES: usize = 120;
@@ -70,20 +71,6 @@ const NUMBERED_NOUNS: [&str; 44] = [
     "user",
     "version",
     "worker",
-];
-const MONTHS: [&str; 12] = [
-    "January",
-    "February",
-    "March",
-    "April",
-    "May",
-    "June",
-    "July",
-    "August",
-    "September",
-    "October",
-    "November",
-    "December",
 ];
 const STATUS_CODES: [u16; 31] = [
     200, 201, 202, 204, 206, 301, 302, 303, 304, 307, 308, 400, 401, 402, 403, 404, 405, 408, 409,
@@ -238,11 +225,7 @@ impl<'a> Place<'a> {
     }
 
     fn is_date(&self) -> bool {
-        let is_month = |word: &str| {
-            word.len() >= 3
-                && word.starts_with(char::is_uppercase)
-                && MONTHS.iter().any(|month| month.starts_with(word))
-        };
+        let is_month = |word: &str| word.starts_with(char::is_uppercase) && is_month_name(word);
         let is_year = self.text.len() == 4
             && YEARS.contains(&self.quantity.magnitude)
             && (self.follows(&["in", "since"])

@@ -13,7 +13,7 @@ pub use parse::{
     TimeError, default_step, duration_text, parse_duration, parse_timestamp, parse_window,
 };
 pub use typed::{TimeContext, TimeFieldError};
-pub use written::{is_zone_name, read_offset, read_zone};
+pub use written::{is_month_name, is_zone_name, read_offset, read_zone};
 pub use zone::{LocalError, Zone};
 
 use chrono::{DateTime, SecondsFormat, Utc};

@@ -3,9 +3,10 @@
 
 use super::{Micros, Window};
 use crate::values::units::parse_micros;
+use chrono::format::{self, Parsed, StrftimeItems};
 use chrono::{
-    DateTime, Datelike, Days, FixedOffset, Months, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta,
-    Timelike, Utc,
+    DateTime, Datelike, Days, FixedOffset, Months, NaiveDate, NaiveDateTime, NaiveTime, Offset,
+    TimeDelta, Timelike, Utc,
 };
 
 /// An invalid time, duration or window. Each message shows how to correct it.
@@ -248,30 +249,16 @@ fn parse_date_time(text: &str) -> Option<NaiveDateTime> {
 
 /// Splits off a trailing `Z`, `UTC`, `+02:00` or `+0200`. Defaults to UTC.
 fn split_zone(text: &str) -> Option<(&str, FixedOffset)> {
-    let utc = FixedOffset::east_opt(0)?;
-    for name in ["Z", "z", "UTC"] {
-        if let Some(clock) = text.strip_suffix(name) {
-            return Some((clock, utc));
-        }
+    if let Some(clock) = ["Z", "z", "UTC"].into_iter().find_map(|name| text.strip_suffix(name)) {
+        return Some((clock, Utc.fix()));
     }
     // A sign before the time of day belongs to the date; only one after a colon is a zone.
-    let colon = match text.find(':') {
-        Some(colon) => colon,
-        None => return Some((text, utc)),
-    };
-    let sign = match text.get(colon..)?.find(['+', '-']) {
-        Some(sign) => colon + sign,
-        None => return Some((text, utc)),
-    };
+    let sign = text.find(':').and_then(|colon| Some(colon + text.get(colon..)?.find(['+', '-'])?));
+    let Some(sign) = sign else { return Some((text, Utc.fix())) };
     let (clock, zone) = text.split_at_checked(sign)?;
-    let digits = zone.get(1..)?.replace(':', "");
-    if digits.len() != 4 || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
-        return None;
-    }
-    let (hours, minutes): (i32, i32) =
-        (digits.get(..2)?.parse().ok()?, digits.get(2..)?.parse().ok()?);
-    let east = hours * 3_600 + minutes * 60;
-    Some((clock, FixedOffset::east_opt(if zone.starts_with('-') { -east } else { east })?))
+    let mut parsed = Parsed::new();
+    format::parse(&mut parsed, zone, StrftimeItems::new("%z")).ok()?;
+    Some((clock, parsed.to_fixed_offset().ok()?))
 }
 
 pub(super) fn shorten(text: &str) -> String {

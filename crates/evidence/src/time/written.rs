@@ -311,6 +311,11 @@ pub(crate) fn name<N: FromStr>(text: &str) -> Option<(N, &str)> {
     Some((name.parse().ok()?, rest))
 }
 
+/// Whether the word is the full or abbreviated English name of a month, in any case.
+pub fn is_month_name(word: &str) -> bool {
+    name::<Month>(word).is_some_and(|(_, rest)| rest.is_empty())
+}
+
 /// Uses the year at the start of `rest`, or else the date's last occurrence up to `latest`.
 fn resolve_year(
     month: Month,

@@ -1,8 +1,8 @@
 //! Typed and pasted times. 2026-09-10T13:30:00Z is 1,789,047,000 s after 1970, a Thursday.
 
 use evidence::time::{
-    LocalError, Micros, TimeError, Window, Zone, default_step, duration_text, parse_duration,
-    parse_timestamp, parse_window,
+    LocalError, Micros, TimeError, Window, Zone, default_step, duration_text, is_month_name,
+    parse_duration, parse_timestamp, parse_window,
 };
 
 const NOW: Micros = Micros(1_789_047_000_000_000);
@@ -25,6 +25,22 @@ fn calendar_times_without_a_zone_are_utc() {
     ] {
         assert_eq!(parse(text), "2026-09-10T13:30:00Z", "{text}");
     }
+}
+
+#[test]
+fn an_offset_is_read_whole_or_refused() {
+    for text in ["2026-09-10 15:30+02:00", "2026-09-10 08:00:00 -0530", "10 Sep 2026 15:30 +0200"] {
+        assert_eq!(parse(text), "2026-09-10T13:30:00Z", "{text}");
+    }
+    for offset in ["+2", "+02:75", "+24:00", "+02:00:30", "+02:00 later"] {
+        assert!(parse_timestamp(&format!("2026-09-10 15:30{offset}"), NOW).is_err(), "{offset}");
+    }
+}
+
+#[test]
+fn a_month_name_is_a_whole_word() {
+    assert_eq!(["May", "DEC", "Sept", "October"].map(is_month_name), [true; 4]);
+    assert_eq!(["", "Marc", "Mayor", "May2"].map(is_month_name), [false; 4]);
 }
 
 #[test]
@@ -144,6 +160,12 @@ fn parses_durations() {
     {
         assert_eq!(parse_duration(text), Ok(secs), "{text}");
     }
+}
+
+#[test]
+fn a_year_has_365_days_and_a_month_is_no_duration() {
+    assert_eq!(parse_duration("1y"), Ok(31_536_000));
+    assert!(parse_duration("1M").is_err());
 }
 
 #[test]

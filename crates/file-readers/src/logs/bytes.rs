@@ -1,5 +1,7 @@
 //! Classifies bytes by table, so that one pass tells what a word contains.
 
+use chrono::{Month, Weekday};
+
 pub(crate) const LOWER: u16 = 1;
 pub(crate) const UPPER: u16 = 1 << 1;
 pub(crate) const DIGIT: u16 = 1 << 2;
@@ -65,9 +67,9 @@ pub(crate) fn skip(text: &[u8], mut start: usize, classes: u16) -> usize {
 
 /// Whether the word is the short name of a month or weekday.
 pub(crate) fn is_calendar_name(word: &[u8]) -> bool {
-    matches!(word, b"Jan" | b"Feb" | b"Mar" | b"Apr" | b"May" | b"Jun" | b"Jul" | b"Aug" | b"Sep")
-        || matches!(word, b"Oct" | b"Nov" | b"Dec")
-        || matches!(word, b"Mon" | b"Tue" | b"Wed" | b"Thu" | b"Fri" | b"Sat" | b"Sun")
+    let is_name = |word: &str| word.parse::<Month>().is_ok() || word.parse::<Weekday>().is_ok();
+    matches!(word, [b'A'..=b'Z', b'a'..=b'z', b'a'..=b'z'])
+        && str::from_utf8(word).is_ok_and(is_name)
 }
 
 /// A hash that is the same in every run and on every platform, because IDs derive from it.
