@@ -7,7 +7,7 @@ use charming::component::{Axis, Grid};
 use charming::element::{AreaStyle, AxisType, LineStyle, LineStyleType};
 use charming::series::Line as LineSeries;
 use evidence::display::geometry::ValueRange;
-use evidence::display::{format_tick, format_value};
+use evidence::display::{format_count, format_tick, format_value};
 use evidence::time::{Micros, Window};
 use safe_html::{Html, format_html};
 use std::collections::{BTreeMap, BTreeSet};
@@ -121,8 +121,7 @@ impl MetricPlot {
         let mut entries: Html = named.collect();
         match lines.iter().filter(|line| line.colour.is_none()).count() {
             0 => {}
-            1 => entries += draw("var(--series-peer)", "1 other"),
-            grey => entries += draw("var(--series-peer)", &format!("{grey} others")),
+            grey => entries += draw("var(--series-peer)", &format_count(grey, "other")),
         }
         entries.extend((*omitted > 0).then(|| Html::from(format!("{omitted} more not drawn"))));
         format_html!("<p class=\"axis-legend\">{entries}</p>")

@@ -7,6 +7,7 @@
 use crate::COLOURS;
 use crate::model::Emphasis;
 use evidence::reading::Series;
+use evidence::values::statistics::{mean, median};
 use std::collections::BTreeMap;
 
 /// Fewer lines are easy to tell apart by colour.
@@ -44,14 +45,15 @@ fn find_outliers(series: &[Series]) -> Option<Vec<bool>> {
         values_at.entry(at).or_default().push(value);
     }
     let height = values_at.values().flatten().map(|value| value.abs()).fold(0.0, f64::max);
-    let medians: BTreeMap<i64, f64> =
-        values_at.into_iter().filter_map(|(at, values)| Some((at, find_median(values)?))).collect();
+    let medians: BTreeMap<i64, f64> = values_at
+        .into_iter()
+        .filter_map(|(at, mut values)| Some((at, median(&mut values)?)))
+        .collect();
     let distances: Vec<Option<Distance>> =
         series.iter().map(|one| measure_distance(one, &medians)).collect();
-    let typical = Distance {
-        largest: find_median(distances.iter().flatten().map(|own| own.largest).collect())?,
-        mean: find_median(distances.iter().flatten().map(|own| own.mean).collect())?,
-    };
+    let (mut largest, mut means): (Vec<f64>, Vec<f64>) =
+        distances.iter().flatten().map(|own| (own.largest, own.mean)).unzip();
+    let typical = Distance { largest: median(&mut largest)?, mean: median(&mut means)? };
     let stands_apart = |own: Distance| {
         own.largest > MIN_VISIBLE_SHARE * height
             && (own.largest > MIN_RATIO * typical.largest || own.mean > MIN_RATIO * typical.mean)
@@ -64,19 +66,10 @@ fn measure_distance(series: &Series, medians: &BTreeMap<i64, f64>) -> Option<Dis
     let distances: Vec<f64> = list_samples(series)
         .filter_map(|(at, value)| Some((value - medians.get(&at)?).abs()))
         .collect();
-    Some(Distance {
-        largest: distances.iter().copied().reduce(f64::max)?,
-        mean: distances.iter().sum::<f64>() / distances.len() as f64,
-    })
+    Some(Distance { largest: distances.iter().copied().reduce(f64::max)?, mean: mean(&distances)? })
 }
 
 fn list_samples(series: &Series) -> impl Iterator<Item = (i64, f64)> {
     let samples = series.points.iter().map(|point| (point.at.millis(), point.value.value()));
     samples.filter(|(_, value)| value.is_finite())
-}
-
-fn find_median(mut values: Vec<f64>) -> Option<f64> {
-    values.sort_by(f64::total_cmp);
-    let lower = values.get(values.len().checked_sub(1)? / 2)?;
-    Some(f64::midpoint(*lower, *values.get(values.len() / 2)?))
 }

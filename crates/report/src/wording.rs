@@ -1,6 +1,7 @@
 //! Joins typed texts and their citations without changing them.
 
 use super::format::cite;
+use evidence::display::end_sentence;
 use ledger::id::EvidenceId;
 use ledger::model::event::{CitationKind, Cite};
 use ledger::model::state::State;
@@ -14,15 +15,11 @@ pub(super) fn to_sentence(text: &str) -> String {
 
 /// Joins texts, with a full stop between two where the first has none.
 pub(super) fn join_sentences(texts: impl IntoIterator<Item = String>) -> String {
-    let mut joined = String::new();
-    for text in texts.into_iter().filter(|text| !text.is_empty()) {
-        if !joined.is_empty() {
-            let is_ended = joined.ends_with(['.', '!', '?', ':', '…']);
-            joined.push_str(if is_ended { " " } else { ". " });
-        }
-        joined.push_str(&text);
-    }
-    joined
+    let join = |start: String, next: String| {
+        let start = if start.ends_with(':') { start } else { end_sentence(&start) };
+        format!("{start} {next}")
+    };
+    texts.into_iter().filter(|text| !text.is_empty()).reduce(join).unwrap_or_default()
 }
 
 /// Appends the `evidence` that `text` does not cite yet, directly or through a finding.
@@ -43,7 +40,7 @@ pub(super) fn cite_remaining(
     format!("{text}{}", cite(cited.into_iter().skip(inline_count))).trim_start().to_owned()
 }
 
-/// For example, `1 step` or `6 steps`.
+/// For what `format_count` cannot inflect, such as `1 hypothesis is` or `6 hypotheses are`.
 pub(super) fn count_of(count: usize, singular: &str, plural: &str) -> String {
     format!("{count} {}", if count == 1 { singular } else { plural })
 }

@@ -4,7 +4,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::field::SelectField;
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, notice};
-use evidence::display::format_grouped;
+use evidence::display::{format_count, format_grouped};
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
 use service_types::calculations::TableSchema;
@@ -31,13 +31,12 @@ pub(super) fn render_table(table: &TableSchema, remedy: Option<AnyView>) -> AnyV
         view! { <li><code>{name.clone()}</code> " " <span class="meta">{kind.as_str()}</span></li> }
     });
     let gaps = table.gaps.iter().map(|gap| notice(Tone::Warning, format!("Incomplete: {gap}")));
-    let noun = if table.rows == 1 { "row" } else { "rows" };
     let label = format!("Columns of {}", table.name);
     view! {
         <section class="card">
             <header class="card-header">
                 <h2>"Table " <code>{table.name.clone()}</code></h2>
-                <span class="meta grow">{format!("{} {noun}", format_grouped(table.rows))}</span>
+                <span class="meta grow">{format_count(format_grouped(table.rows), "row")}</span>
                 {id_chip(table.evidence)}
             </header>
             <div class="card-body stack">

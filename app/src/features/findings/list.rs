@@ -11,6 +11,7 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
+use evidence::display::format_count;
 use ledger::id::FindingId;
 use leptos::prelude::*;
 use views::chip::Chips;
@@ -56,10 +57,7 @@ pub(crate) fn render_claim(
 
 fn render_flags(finding: &FindingView) -> AnyView {
     let warn = |text| status(Tone::Warning, Icon::Warn, text);
-    let sources = match finding.corroboration.sources {
-        1 => "1 source".to_owned(),
-        count => format!("{count} sources"),
-    };
+    let sources = format_count(finding.corroboration.sources, "source");
     let severity = finding.severity.map(|severity| format!(" · severity {severity}"));
     view! {
         <span>{sources} {severity}</span>

@@ -1,9 +1,18 @@
-//! Capitalizes and shortens text.
+//! Capitalizes, ends and shortens text.
+
+pub const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '…'];
 
 /// Puts the first character in upper case.
 pub fn capitalize(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
+/// Trims the text, and adds a full stop unless it is empty or has ended already.
+pub fn end_sentence(text: &str) -> String {
+    let text = text.trim();
+    let stop = if text.is_empty() || text.ends_with(SENTENCE_ENDS) { "" } else { "." };
+    format!("{text}{stop}")
 }
 
 /// Keeps the first `max_chars` characters, and marks a cut with an ellipsis.
@@ -21,6 +30,12 @@ mod tests {
     #[test]
     fn only_the_first_character_is_capitalized() {
         assert_eq!(["", "état of gRPC", "5xx"].map(capitalize), ["", "État of gRPC", "5xx"]);
+    }
+
+    #[test]
+    fn a_sentence_ends_once() {
+        let ended = [" ", "It fell ", "It fell.", "Did it?", "It…"].map(end_sentence);
+        assert_eq!(ended, ["", "It fell.", "It fell.", "Did it?", "It…"]);
     }
 
     #[test]

@@ -81,7 +81,7 @@ fn bootstrap_median(values: &[f64]) -> Option<(f64, f64)> {
         return None;
     }
     let block = (1..).find(|block: &usize| block.pow(3) >= values.len())?;
-    // xorshift64* is sufficient for choosing blocks.
+    // This is xorshift64*. Any other generator would change the interval of the same data.
     let mut state = 0x2545_f491_4f6c_dd1d_u64;
     let mut draw = |bound: usize| {
         state ^= state >> 12;

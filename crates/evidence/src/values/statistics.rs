@@ -1,6 +1,7 @@
 //! The product's definitions of mean, median, percentile and standard deviation.
 //!
-//! They are those of a spreadsheet's `AVERAGE`, `MEDIAN`, `PERCENTILE.INC` and `STDEV.S`.
+//! They are those of a spreadsheet's `AVERAGE`, `MEDIAN`, `PERCENTILE.INC` and `STDEV.S`. `statrs` has
+//! another definition of the percentile, and rounds the others differently.
 
 use crate::values::number::Number;
 

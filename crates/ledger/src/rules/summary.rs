@@ -15,10 +15,10 @@ use crate::rules::stale::check_summary;
 use crate::rules::titles::Statement;
 use crate::rules::{explanations, find_relapse, list_done_actions, root_causes};
 use crate::text::skip_cited_lines;
+use evidence::display::{SENTENCE_ENDS, end_sentence};
 
 /// The summary of an incident that was resolved without a cause and without a person's own summary.
 pub const UNKNOWN_CAUSE_TEXT: &str = "The cause is not known.";
-const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '…'];
 
 /// Whether `text` has only the sentences of a drafted status.
 fn is_unedited_draft(state: &State, text: &str) -> bool {
@@ -48,7 +48,7 @@ pub fn remove_repeated_rows(state: &State, text: &str, profile: Profile) -> Stri
     ];
     let printed = rows.into_iter().filter(|(key, _)| is_printed(key));
     let wordings = printed.flat_map(|(_, wordings)| wordings);
-    let repeats: Vec<String> = wordings.filter_map(|wording| end_sentence(&wording)).collect();
+    let repeats: Vec<String> = wordings.map(|wording| end_sentence(&wording)).collect();
     remove_sentences(text, &repeats)
 }
 
@@ -106,13 +106,6 @@ fn split_first_sentence(text: &str) -> (&str, &str) {
     (text.strip_suffix(later).unwrap_or(text), later)
 }
 
-/// `None` for a blank text.
-fn end_sentence(text: &str) -> Option<String> {
-    let text = text.trim();
-    let stop = if text.ends_with(SENTENCE_ENDS) { "" } else { "." };
-    (!text.is_empty()).then(|| format!("{text}{stop}"))
-}
-
 /// What follows the first paragraph of a section is its remarks and figures.
 fn find_reported_impact(state: &State) -> Option<String> {
     let typed = state.read_section_edits(&SectionKey::IMPACT.into()).text;
@@ -137,8 +130,7 @@ pub fn draft_closing_impact(state: &State) -> String {
     if later.is_empty() {
         return written.text.clone();
     }
-    let sentences: Vec<String> = end_sentence(&written.text).into_iter().chain(later).collect();
-    sentences.join(" ")
+    format!("{} {}", end_sentence(&written.text), later.join(" ")).trim_start().to_owned()
 }
 
 /// The latest status, unless it only quotes the record.

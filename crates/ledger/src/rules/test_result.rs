@@ -3,6 +3,7 @@
 use super::{TestOutcome, backing_findings, could_detect, evaluate_test};
 use crate::id::EvidenceId;
 use crate::model::state::{Hypothesis, Question, Refuter, RefuterTest, State};
+use evidence::display::format_count;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -74,8 +75,7 @@ impl fmt::Display for TestCount {
         } else if total == 0 {
             return formatter.write_str("No tests");
         }
-        let tests = if total == 1 { "test" } else { "tests" };
-        write!(formatter, "{passed} of {total} {tests} passed")?;
+        write!(formatter, "{passed} of {} passed", format_count(total, "test"))?;
         if consistent > 0 {
             write!(formatter, ", {consistent} consistent with earlier evidence")?;
         }

@@ -8,7 +8,7 @@ use crate::rules::assessment::{Assessment, ESTIMATE_ERROR_SECS, Judgement, forma
 use crate::rules::episodes::{Doubt, Symptom};
 use crate::rules::{Impact, ImpactTime};
 use crate::text::{code_span, escape_markdown, one_line};
-use evidence::display::capitalize;
+use evidence::display::{capitalize, end_sentence};
 use evidence::secrets::mask;
 use evidence::time::Micros;
 use std::sync::Arc;
@@ -82,7 +82,7 @@ impl VerdictSentence {
 
     /// Plain text. Empty if every clause was left out.
     pub fn to_text(&self) -> String {
-        end_sentence(&self.to_clause())
+        end_sentence(&capitalize(&self.to_clause()))
     }
 
     /// Plain text that can follow a colon, without a full stop.
@@ -92,7 +92,7 @@ impl VerdictSentence {
 
     /// The series is set as code, so that a label is not read as a citation.
     pub(crate) fn to_markup(&self) -> String {
-        end_sentence(&self.join(escape_markdown, code_span))
+        end_sentence(&capitalize(&self.join(escape_markdown, code_span)))
     }
 
     fn join(&self, write_words: fn(&str) -> String, write_series: fn(&str) -> String) -> String {
@@ -199,10 +199,6 @@ fn describe_rules(state: &State, assessment: &Assessment) -> Vec<String> {
         }
         _ => findings.details.clone(),
     }
-}
-
-fn end_sentence(clauses: &str) -> String {
-    if clauses.is_empty() { String::new() } else { capitalize(clauses) + "." }
 }
 
 #[cfg(test)]

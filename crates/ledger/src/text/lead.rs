@@ -2,6 +2,7 @@
 
 use super::{one_line, truncate_words};
 use crate::id::AnyId;
+use evidence::display::SENTENCE_ENDS;
 
 /// What precedes one of these is true without what follows. That is not so for "but" or "unless".
 const CLAUSE_BREAKS: [&str; 7] =
@@ -87,7 +88,7 @@ fn is_citation(text: &str) -> bool {
 }
 
 fn ends_sentence(text: &str) -> bool {
-    text.trim_end_matches(['*', '"', '”', ')']).ends_with(['.', '!', '?', '…'])
+    text.trim_end_matches(['*', '"', '”', ')']).ends_with(SENTENCE_ENDS)
         && !ABBREVIATIONS.iter().any(|word| text.ends_with(word))
 }
 

@@ -5,8 +5,8 @@ use crate::format::cite;
 use crate::model::{Statement, SummaryRow, Tag, TagTone, tones};
 use crate::sections::heading;
 use crate::timeline::TimeFormat;
-use crate::wording::{count_of, join_sentences};
-use evidence::display::capitalize;
+use crate::wording::join_sentences;
+use evidence::display::{capitalize, format_count};
 use evidence::reading::Headline;
 use ledger::model::authoring::SectionKey;
 use ledger::model::event::{Part, Profile};
@@ -59,7 +59,7 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> Vec<SummaryRow> {
     if profile == Profile::Internal && leaves_attempts_to_timeline(state) {
         let count = unclear.drain(..).chain(in_vain.drain(..)).count();
         if let Some(last) = fixes.last_mut().filter(|_| count > 0) {
-            let attempts = count_of(count, "other action", "other actions");
+            let attempts = format_count(count, "other action");
             last.remark =
                 join_sentences([last.remark.clone(), format!("The timeline has {attempts}.")]);
         }

@@ -6,7 +6,7 @@ use crate::model::{Statement, SummaryRow, Tag, TagTone};
 use crate::sections::heading;
 use crate::verdicts::is_disproved;
 use crate::wording::{cite_remaining, count_of, join_sentences};
-use evidence::display::format_duration;
+use evidence::display::{format_count, format_duration};
 use evidence::time::Micros;
 use ledger::id::FindingId;
 use ledger::model::authoring::SectionKey;
@@ -235,7 +235,7 @@ fn describe_tests(state: &State, cause: &Hypothesis) -> String {
                 .to_owned()
         }
         0 => "It has not passed a test that could have proved it wrong".to_owned(),
-        _ => format!("Passed {}", count_of(passed, "test", "tests")),
+        _ => format!("Passed {}", format_count(passed, "test")),
     }];
     for (count, singular, plural) in [
         (failed, "test failed", "tests failed"),

@@ -6,7 +6,7 @@ use super::description::TimeFormat;
 use super::drawing::Drawing;
 use super::marks::TimeMark;
 use crate::inline::axis::TimeAxis;
-use evidence::display::format_count;
+use evidence::display::{end_sentence, format_count};
 use ledger::text::figure::LabelledTime;
 
 /// With more lines than these, the data is hard to see.
@@ -55,8 +55,7 @@ impl<'a> LabelledMarks<'a> {
     pub fn describe(&self) -> Vec<String> {
         let times = TimeFormat::new(self.axis);
         let describe = |time: &&LabelledTime| {
-            let stop = if time.label.ends_with(['.', '…']) { "" } else { "." };
-            format!("Marked at {}: {}{stop}", times.format(time.at.millis()), time.label)
+            end_sentence(&format!("Marked at {}: {}", times.format(time.at.millis()), time.label))
         };
         self.shown.iter().map(describe).chain(self.describe_omitted()).collect()
     }
