@@ -6,7 +6,7 @@ use leptos::config::LeptosOptions;
 use leptos::nonce::use_nonce;
 use leptos::prelude::*;
 use leptos_meta::MetaTags;
-use services::backend::find_cookie;
+use services::cookies::find_cookie;
 
 /// The server renders the theme from this cookie, so no script has to run before the first paint.
 const THEME_COOKIE: &str = "theme";

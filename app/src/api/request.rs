@@ -3,6 +3,8 @@
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
+use cookie::time::Duration;
+use cookie::{Cookie, CookieBuilder};
 use evidence::display::capitalize;
 use evidence::import::timeline::{PastedEntry, parse_paste};
 use evidence::time::{Micros, TimeContext, Window, parse_timestamp, read_zone};
@@ -15,16 +17,13 @@ use ledger::text::{citations, quote_unknown_ids};
 use leptos::prelude::*;
 use service_types::error::ApiError;
 use services::Services;
-use services::backend::{find_cookie, find_user_agent};
+use services::backend::find_user_agent;
 use services::batch::Batch;
 use services::caller::Session;
+use services::cookies::{SESSION_COOKIE, ZONE_COOKIE, find_cookie, format_cookie};
 use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 use std::sync::Arc;
-
-const SESSION_COOKIE: &str = "inquest";
-/// Stores the time zone shown next to UTC.
-const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Returns the backend and the caller's session.
 pub(crate) async fn request_context() -> Result<(Arc<Services>, Session), ApiError> {
@@ -368,28 +367,26 @@ pub(super) async fn start_session(value: &str) -> Result<(), ApiError> {
     if let Some(parts) = use_context::<Parts>() {
         backend.accounts.label_session(value, find_user_agent(&parts.headers)).await;
     }
-    write_cookie(&format!("{SESSION_COOKIE}={value}"))
+    write_cookie(Cookie::build((SESSION_COOKIE, value)))
 }
 
 /// Stores the zone for a year; an empty name deletes the cookie.
 pub(super) fn set_zone(name: &str) -> Result<(), ApiError> {
-    let age = if name.is_empty() { 0 } else { 31_536_000 };
-    write_cookie(&format!("{ZONE_COOKIE}={name}; Max-Age={age}"))
+    let age = if name.is_empty() { Duration::ZERO } else { Duration::days(365) };
+    write_cookie(Cookie::build((ZONE_COOKIE, name)).max_age(age))
 }
 
 /// Deletes the session and time zone cookies.
 pub(super) fn clear_cookies() -> Result<(), ApiError> {
     set_zone("")?;
-    write_cookie(&format!("{SESSION_COOKIE}=; Max-Age=0"))
+    write_cookie(Cookie::build(SESSION_COOKIE).removal())
 }
 
-fn write_cookie(text: &str) -> Result<(), ApiError> {
+fn write_cookie(cookie: CookieBuilder<'_>) -> Result<(), ApiError> {
     let response = use_context::<leptos_axum::ResponseOptions>().ok_or_else(missing_context)?;
-    let backend = use_backend()?;
-    let secure = if backend.accounts.uses_https() { "; Secure" } else { "" };
-    let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}"))
-        .map_err(|_| missing_context())?;
-    response.append_header(SET_COOKIE, value);
+    let text = format_cookie(cookie.path("/"), use_backend()?.accounts.uses_https());
+    response
+        .append_header(SET_COOKIE, HeaderValue::from_str(&text).map_err(|_| missing_context())?);
     Ok(())
 }
 

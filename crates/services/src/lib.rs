@@ -12,6 +12,7 @@ pub mod backend;
 pub mod batch;
 mod calculations;
 pub mod caller;
+pub mod cookies;
 mod files;
 mod incidents;
 mod kafka;

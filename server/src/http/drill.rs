@@ -1,8 +1,7 @@
 //! The demo's way into its drill.
 
 use super::evidence::error_response;
-use super::guard::SESSION_COOKIE;
-use super::sso::set_cookie;
+use super::sso::set_session_cookie;
 use crate::demo::drill::Drills;
 use axum::extract::State;
 use axum::http::HeaderMap;
@@ -33,7 +32,7 @@ pub(super) async fn enter(
         let token = engine.accounts.sign_in_as_demo_user(&person).await?;
         engine.accounts.label_session(&token, find_user_agent(&headers)).await;
         let slug = drills.enter().await?;
-        let cookie = set_cookie(&engine, &format!("{SESSION_COOKIE}={token}"), "/");
+        let cookie = set_session_cookie(&engine, &token);
         Ok::<_, ApiError>((cookie, Redirect::to(&format!("/i/{slug}"))).into_response())
     };
     enter.await.unwrap_or_else(|error| error_response(&error))

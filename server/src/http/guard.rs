@@ -10,13 +10,13 @@ use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 use core_services::access::Access;
-use services::backend::find_cookie;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use services::caller::Session;
+use services::cookies::{SESSION_COOKIE, ZONE_COOKIE, find_cookie};
 
-/// The name of the session cookie; `app` sets it on signing in.
-pub(super) const SESSION_COOKIE: &str = "inquest";
-/// The cookie with the user's time zone; `app` sets it.
-const ZONE_COOKIE: &str = "inquest-zone";
+/// A path in a query string stays readable.
+const ESCAPED_IN_QUERY: &AsciiSet =
+    &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
 /// Attaches the session, redirects anonymous visitors to sign in, and rejects cross-site writes.
 pub(crate) async fn guard(
@@ -104,14 +104,5 @@ fn same_origin(headers: &HeaderMap, public_url: &str) -> bool {
 }
 
 pub(super) fn encode(path: &str) -> String {
-    use std::fmt::Write;
-    path.bytes().fold(String::new(), |mut text, byte| {
-        if byte.is_ascii_alphanumeric() || matches!(byte, b'/' | b'-' | b'_' | b'.' | b'~') {
-            text.push(char::from(byte));
-        } else {
-            // Writing to a String cannot fail.
-            let _ = write!(text, "%{byte:02X}");
-        }
-        text
-    })
+    utf8_percent_encode(path, ESCAPED_IN_QUERY).to_string()
 }

@@ -4,13 +4,15 @@
 //! started it can finish it, on any server, and several tabs can sign in at once.
 
 use super::evidence::error_response;
-use super::guard::{SESSION_COOKIE, encode, session_token};
+use super::guard::{encode, session_token};
 use crate::oidc::{Proof, Provider};
 use axum::Extension;
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, HeaderName, header};
 use axum::response::{AppendHeaders, IntoResponse, Redirect, Response};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
+use cookie::time::Duration;
+use cookie::{Cookie, CookieBuilder};
 use core_services::audit::Entry;
 use core_services::auth::SsoRefusal;
 use engine::Engine;
@@ -19,7 +21,8 @@ use serde::{Deserialize, Serialize};
 use service_types::error::ApiError;
 use service_types::sign_in::{SSO_PATH, SsoFailure, to_local_path};
 use services::AccountService;
-use services::backend::{find_cookie, find_user_agent};
+use services::backend::find_user_agent;
+use services::cookies::{SESSION_COOKIE, find_cookie, format_cookie};
 use std::sync::Arc;
 
 const ATTEMPT_COOKIE_PREFIX: &str = "inquest-sso-";
@@ -28,12 +31,14 @@ const ATTEMPT_COOKIE_PREFIX: &str = "inquest-sso-";
 const REFUSED_COOKIE: &str = "inquest-refused";
 const ACCOUNT_REFUSALS: [SsoFailure; 4] =
     [SsoFailure::DENIED, SsoFailure::GROUPS_OMITTED, SsoFailure::NOT_ALLOWED, SsoFailure::DISABLED];
-const ATTEMPT_LIFETIME_SECS: u32 = 15 * 60;
+const ATTEMPT_LIFETIME: Duration = Duration::minutes(15);
 /// Keeps the response's headers within the 4 KiB that nginx accepts by default.
 const MAX_NEXT_BYTES: usize = 1500;
 
 /// `None` if single sign-on is not configured.
 pub(crate) type SharedProvider = Option<Arc<Provider>>;
+
+type SetCookie = AppendHeaders<[(HeaderName, String); 1]>;
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -89,9 +94,10 @@ pub(super) async fn start(
         Ok(begun) => begun,
         Err(refusal) => return refuse(&engine, refusal, &params.next).await,
     };
-    let (state, value) = (state.secret(), Attempt { params, proof }.encode());
-    let cookie = format!("{ATTEMPT_COOKIE_PREFIX}{state}={value}; Max-Age={ATTEMPT_LIFETIME_SECS}");
-    (set_cookie(&engine, &cookie, SSO_PATH), Redirect::to(url.as_str())).into_response()
+    let name = format!("{ATTEMPT_COOKIE_PREFIX}{}", state.secret());
+    let cookie =
+        Cookie::build((name, Attempt { params, proof }.encode())).max_age(ATTEMPT_LIFETIME);
+    (set_cookie(&engine, cookie, SSO_PATH), Redirect::to(url.as_str())).into_response()
 }
 
 /// Receives the provider's response and opens a session.
@@ -109,13 +115,12 @@ pub(super) async fn callback(
     let next = to_local_path(&attempt.params.next).to_owned();
     let response = match open_session(&engine, &provider, params, attempt, &headers).await {
         Ok(token) => {
-            let cookie = set_cookie(&engine, &format!("{SESSION_COOKIE}={token}"), "/");
-            let forget = set_cookie(&engine, &format!("{REFUSED_COOKIE}=; Max-Age=0"), SSO_PATH);
-            (cookie, forget, Redirect::to(&next)).into_response()
+            let forget = set_cookie(&engine, Cookie::build(REFUSED_COOKIE).removal(), SSO_PATH);
+            (set_session_cookie(&engine, &token), forget, Redirect::to(&next)).into_response()
         }
         Err(refusal) => refuse(&engine, refusal, &next).await,
     };
-    (set_cookie(&engine, &format!("{name}=; Max-Age=0"), SSO_PATH), response).into_response()
+    (set_cookie(&engine, Cookie::build(name).removal(), SSO_PATH), response).into_response()
 }
 
 async fn open_session(
@@ -166,17 +171,17 @@ async fn refuse(engine: &Engine, refusal: SsoRefusal, next: &str) -> Response {
     let SsoRefusal { failure, account } = refusal;
     engine.audit.record(Entry::failed_sign_in(account, failure.reason)).await;
     let remember = ACCOUNT_REFUSALS.contains(&failure);
-    let cookie = remember.then(|| set_cookie(engine, &format!("{REFUSED_COOKIE}=1"), SSO_PATH));
+    let cookie =
+        remember.then(|| set_cookie(engine, Cookie::build((REFUSED_COOKIE, "1")), SSO_PATH));
     let page = format!("/sign-in?error={}&next={}", failure.code, encode(next));
     (cookie, Redirect::to(&page)).into_response()
 }
 
-pub(super) fn set_cookie(
-    engine: &Engine,
-    cookie: &str,
-    path: &str,
-) -> AppendHeaders<[(HeaderName, String); 1]> {
-    let secure = if engine.accounts.uses_https() { "; Secure" } else { "" };
-    let value = format!("{cookie}; Path={path}; HttpOnly; SameSite=Lax{secure}");
+pub(super) fn set_session_cookie(engine: &Engine, token: &str) -> SetCookie {
+    set_cookie(engine, Cookie::build((SESSION_COOKIE, token)), "/")
+}
+
+fn set_cookie(engine: &Engine, cookie: CookieBuilder<'_>, path: &'static str) -> SetCookie {
+    let value = format_cookie(cookie.path(path), engine.accounts.uses_https());
     AppendHeaders([(header::SET_COOKIE, value)])
 }
