@@ -43,16 +43,6 @@ impl Site {
     }
 }
 
-impl Embed for Site {
-    fn get(name: &str) -> Option<EmbeddedFile> {
-        Site::get(name)
-    }
-
-    fn iter() -> impl Iterator<Item = Cow<'static, str>> + 'static {
-        Site::iter()
-    }
-}
-
 fn recode(brotli: &[u8], is_gzip: bool) -> io::Result<Vec<u8>> {
     let (mut plain, mut bytes) = (Decompressor::new(brotli, 8_192), Vec::new());
     if is_gzip {

@@ -21,7 +21,7 @@ pub(crate) fn build_id() -> String {
             digest.update(file.metadata.sha256_hash());
         }
     }
-    digest.finalize().iter().take(8).map(|byte| format!("{byte:02x}")).collect()
+    format!("{:.16}", hex::encode(digest.finalize()))
 }
 
 /// The URLs of the lazily loaded wasm modules. Empty in a build without web assets.
@@ -73,14 +73,7 @@ pub(crate) async fn asset(
 }
 
 fn serve(name: &str, file: EmbeddedFile, coding: Option<&'static str>) -> Response {
-    let media_type = match name.rsplit_once('.').map_or("", |(_, extension)| extension) {
-        "js" => "text/javascript; charset=utf-8",
-        "css" => "text/css; charset=utf-8",
-        "wasm" => "application/wasm",
-        "svg" => "image/svg+xml",
-        "woff2" => "font/woff2",
-        _ => "application/octet-stream",
-    };
+    let media_type = mime_guess::from_path(name).first_raw().unwrap_or("application/octet-stream");
     let mut response = (
         [
             (header::CONTENT_TYPE, media_type),
