@@ -1,7 +1,6 @@
 //! Runs queries at their sources, compares and diagnoses their results, and sends the log explorer's requests.
 
 pub mod admission;
-mod backoff;
 mod code;
 pub mod comparison;
 pub(crate) mod completion;

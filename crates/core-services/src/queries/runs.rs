@@ -6,7 +6,6 @@ mod long_ranges;
 mod shared;
 
 use super::Queries;
-use super::backoff::Backoff;
 use crate::access::source_descriptions::no_source;
 use crate::commands::execute::Executed;
 use crate::failed;
@@ -17,6 +16,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::results::redacted::reject_redacted;
 use crate::traps::Candidates;
+use backon::{BackoffBuilder, ExponentialBuilder};
 use evidence::import::paste::fill_intervals;
 use evidence::query::{Query, QuerySpec};
 use futures::future::BoxFuture;
@@ -42,10 +42,11 @@ use tokio_util::sync::CancellationToken;
 
 const OPERATION: &str = "could not run the query";
 const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
-/// Delay before retrying a failed write of a result. Doubles with each attempt.
-const FIRST_RETRY_DELAY: Duration = Duration::from_millis(250);
-/// Short enough for another attempt during shutdown.
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(10);
+/// The longest pause is short enough for another attempt during shutdown.
+const WRITE_RETRIES: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(250))
+    .with_max_delay(Duration::from_secs(10))
+    .without_max_times();
 
 /// Ends the command ID of the run that a comparison with episodes makes.
 pub const WIDER_STEP: &str = "wider";
@@ -458,15 +459,14 @@ impl Queries {
         mut candidates: Option<Candidates>,
     ) {
         let (ledger, evidence) = key;
-        let mut backoff = Backoff::new(FIRST_RETRY_DELAY, MAX_RETRY_DELAY);
-        while let Err(error) =
-            self.writer.record_with_traps(ledger, command, candidates.take()).await
-        {
-            tracing::error!(%ledger, %evidence, %error, delay = ?backoff.delay, "the end of a run could not be written; trying again after a pause");
+        for delay in WRITE_RETRIES.build() {
+            let written = self.writer.record_with_traps(ledger, command, candidates.take()).await;
+            let Err(error) = written else { return };
+            tracing::error!(%ledger, %evidence, %error, ?delay, "the end of a run could not be written; trying again after a pause");
             if let Some(run) = self.runs.open().get_mut(key) {
                 run.unsaved.get_or_insert(self.clock.now());
             }
-            backoff.pause(&self.tasks).await;
+            self.tasks.pause(delay).await;
         }
     }
 

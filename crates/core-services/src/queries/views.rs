@@ -1,11 +1,11 @@
 //! Stores the payloads of the result views whose rows Inquest computes.
 
 use super::Queries;
-use super::backoff::Backoff;
 use crate::failed;
 use crate::parsing::{StoredEvidence, hold_memory, raw_of, replies, require_reads};
 use crate::requests::actors::system_actor;
 use crate::result_views::{self, Rows, View};
+use backon::{BackoffBuilder, ExponentialBuilder};
 use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, Statement, mcp};
 use evidence::reading::{Data, Headline, Outcome, Reading};
@@ -23,8 +23,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Longer than for recording a result, because each attempt parses the result again.
-const FIRST_RETRY_DELAY: Duration = Duration::from_millis(500);
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(60);
+const WRITE_RETRIES: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(500))
+    .with_max_delay(Duration::from_secs(60))
+    .without_max_times();
 
 impl Queries {
     /// Stores the rows of a result unless they are stored or need not be. `answer` is recorded
@@ -41,10 +43,11 @@ impl Queries {
         if !self.store_view_once(ledger, id, answer).await {
             let (service, ledger, answer) = (self.clone(), ledger.clone(), answer.cloned());
             self.tasks.spawn("result_view", async move {
-                let mut backoff = Backoff::new(FIRST_RETRY_DELAY, MAX_RETRY_DELAY);
-                backoff.pause(&service.tasks).await;
-                while !service.store_view_once(&ledger, id, answer.as_ref()).await {
-                    backoff.pause(&service.tasks).await;
+                for delay in WRITE_RETRIES.build() {
+                    service.tasks.pause(delay).await;
+                    if service.store_view_once(&ledger, id, answer.as_ref()).await {
+                        break;
+                    }
                 }
             });
         }

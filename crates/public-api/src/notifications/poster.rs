@@ -5,6 +5,7 @@ use super::correction::{self, Correction};
 use super::flapping::SUMMARY_SECS;
 use super::recovery::{self, LastChange};
 use super::webhook::Webhook;
+use backon::{ConstantBuilder, Retryable};
 use core_services::reading::event_feed::{Change, ChangeFeed};
 use engine::Engine;
 use evidence::time::Micros;
@@ -15,7 +16,8 @@ use tokio::sync::RwLock;
 use tokio::time::Instant;
 
 /// Outlasts a database failover, but not a damaged incident.
-const STORE_ATTEMPTS: u32 = 300;
+const STORE_RETRIES: ConstantBuilder =
+    ConstantBuilder::new().with_delay(POLL_INTERVAL).with_max_times(300);
 /// How long a message is retried. After a restart, the feed repeats the unacknowledged changes of as
 /// long a time.
 const RETRY_SECS: i64 = 3_600;
@@ -228,13 +230,10 @@ pub(super) async fn wait_for_store<T, F>(attempt: impl Fn() -> F) -> Option<T>
 where
     F: Future<Output = Result<T, ApiError>>,
 {
-    for _ in 0..STORE_ATTEMPTS {
-        match attempt().await {
-            Ok(value) => return Some(value),
-            Err(ApiError::Missing) => return None,
-            Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
-        }
+    let may_pass = |error: &ApiError| !matches!(error, ApiError::Missing);
+    let result = attempt.retry(STORE_RETRIES).when(may_pass).await;
+    if result.as_ref().is_err_and(may_pass) {
+        tracing::warn!("gave up on a webhook notification, because the store keeps failing");
     }
-    tracing::warn!("gave up on a webhook notification, because the store keeps failing");
-    None
+    result.ok()
 }

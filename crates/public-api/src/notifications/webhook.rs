@@ -3,6 +3,7 @@
 //! Messages take turns, because a chat refuses a burst. One that is slow or has failed releases the
 //! lock. Only a 429 makes all of them wait, since that is about the receiver and not the message.
 
+use backon::{BackoffBuilder, ExponentialBuilder};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::redirect::Policy;
 use reqwest::{Client, Proxy, StatusCode};
@@ -18,10 +19,13 @@ use tokio::time::{Instant, sleep_until, timeout};
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Slack accepts one message a second, so there is no reason to hold back the next for longer.
 const MAX_LOCK_TIME: Duration = Duration::from_secs(1);
-/// The wait for a retry doubles from one second up to this, so that a chat hears soon after it is back.
-const MAX_PLANNED_DELAY_SECS: u64 = 15;
+/// The wait doubles from one second. Its limit is low, so that a chat hears soon after it is back.
+const RETRIES: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_secs(1))
+    .with_max_delay(Duration::from_secs(15))
+    .without_max_times();
 /// The limit on `Retry-After`, because later messages wait too.
-const MAX_RETRY_DELAY_SECS: u64 = 600;
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(600);
 
 pub(super) struct Webhook {
     client: Client,
@@ -56,7 +60,7 @@ impl Webhook {
     where
         F: Future<Output = Option<String>>,
     {
-        let mut planned_secs: u64 = 0;
+        let mut delays = RETRIES.build().enumerate();
         let mut guard = Some(self.sending.lock().await);
         loop {
             let mut attempt = pin!(async { Some(self.send(&compose().await?).await) });
@@ -71,12 +75,12 @@ impl Webhook {
             let Some(requested_secs) = failure.retry_after_secs.filter(|_| !is_overdue()) else {
                 return Some(Err(failure));
             };
-            if planned_secs == 0 {
+            let (retries, planned) = delays.next()?;
+            if retries == 0 {
                 tracing::warn!(error = %failure.cause, "the webhook failed; trying again");
             }
-            planned_secs = (2 * planned_secs).clamp(1, MAX_PLANNED_DELAY_SECS);
-            let secs = planned_secs.max(requested_secs).min(MAX_RETRY_DELAY_SECS);
-            let due = Instant::now() + Duration::from_secs(secs);
+            let requested = Duration::from_secs(requested_secs).min(MAX_RETRY_DELAY);
+            let due = Instant::now() + planned.max(requested);
             if !failure.is_rate_limit {
                 guard = None;
                 sleep_until(due).await;

@@ -3,6 +3,7 @@
 use super::Connection;
 use super::output::neutralize;
 use crate::cli::error::CliError;
+use backon::Retryable;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::redirect::Policy;
 use reqwest::{RequestBuilder, StatusCode, Url};
@@ -160,14 +161,8 @@ impl Client {
             let request = self.http.post(self.build_url(path)).header("Idempotency-Key", &key);
             self.send::<T>(request.header(CONTENT_TYPE, "application/json").body(body.to_string()))
         };
-        for delay in RETRY_DELAYS {
-            match attempt().await {
-                Err(Failure { kind: FailureKind::Transient, .. }) => {}
-                result => return result,
-            }
-            tokio::time::sleep(delay).await;
-        }
-        attempt().await
+        let is_transient = |failure: &Failure| failure.kind == FailureKind::Transient;
+        attempt.retry(RETRY_DELAYS.into_iter()).when(is_transient).await
     }
 
     async fn send<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, Failure> {
