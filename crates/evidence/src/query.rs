@@ -12,6 +12,7 @@ pub mod dsl;
 pub mod explore;
 pub mod kql;
 pub mod mcp;
+pub mod pattern;
 #[cfg(feature = "readers")]
 pub mod promql;
 #[cfg(feature = "readers")]

@@ -1,5 +1,6 @@
 //! Which partitions a count of leaders is about.
 
+use evidence::query::pattern::escape_pattern;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -132,17 +133,6 @@ impl fmt::Display for PartitionChoice {
             }
         }
     }
-}
-
-fn escape_pattern(name: &str) -> String {
-    let mut escaped = String::new();
-    for letter in name.chars() {
-        if r"\.+*?()|[]{}^$".contains(letter) {
-            escaped.push('\\');
-        }
-        escaped.push(letter);
-    }
-    escaped
 }
 
 #[cfg(test)]

@@ -38,18 +38,18 @@ pub struct Record {
     /// Schema version of `kind`.
     pub version: u16,
     /// Prevents guessing a short body from its digest. Removed on redaction.
-    #[serde(with = "encoding::hex_option")]
+    #[serde(with = "encoding::digest_option")]
     pub nonce: Option<[u8; 32]>,
     /// SHA-256 of the nonce and the original body.
-    #[serde(with = "encoding::hex")]
+    #[serde(with = "encoding::digest")]
     pub body_digest: [u8; 32],
     /// The event's JSON without its kind, or `None` if erased. A body without a nonce was redacted,
     /// and a later event holds its new digest.
     #[serde(with = "encoding::utf8_option")]
     pub body: Option<Vec<u8>>,
-    #[serde(with = "encoding::hex")]
+    #[serde(with = "encoding::digest")]
     pub prev_hash: [u8; 32],
-    #[serde(with = "encoding::hex")]
+    #[serde(with = "encoding::digest")]
     pub hash: [u8; 32],
 }
 
@@ -149,8 +149,7 @@ pub(crate) fn read_body<E: LedgerEvent, T>(
 
 /// Hex SHA-256 of the current body. An erased body is hashed as empty.
 pub fn body_sha256(record: &Record) -> String {
-    let digest = Sha256::digest(record.body.as_deref().unwrap_or_default());
-    digest.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(Sha256::digest(record.body.as_deref().unwrap_or_default()))
 }
 
 pub(crate) fn digest_of(nonce: &[u8; 32], body: &[u8]) -> [u8; 32] {

@@ -6,6 +6,7 @@
 //! - The pod of a DaemonSet stands for its node, where its successor runs too.
 //! - A pod that reports on several hosts is only their exporter.
 
+use evidence::query::pattern::escape_pattern;
 use evidence::query::promql::{parse, quote, selectors};
 use evidence::reading::Series;
 use evidence::telemetry::{LabelRole, POD_SUFFIX, is_place_label, workload_of_pod};
@@ -236,12 +237,7 @@ fn write_pattern(name: &str, values: &BTreeSet<String>) -> String {
 
 /// A dot matches itself, and is left alone so that a redaction still finds a host's name.
 fn escape(value: &str) -> String {
-    let mut escaped = String::new();
-    for letter in value.chars() {
-        escaped.extend(r"\^$|?*+()[]{}".contains(letter).then_some('\\'));
-        escaped.push(letter);
-    }
-    escaped
+    escape_pattern(value).replace(r"\.", ".")
 }
 
 /// Goes through [`parse`], which does not compile the pattern.

@@ -16,8 +16,8 @@ use ledger::text::{citations, one_line};
 use sha2::{Digest, Sha256};
 use views::context::ViewContext;
 
-/// A basis only tells two states of one section apart, so a few bytes of the hash are enough.
-const BASIS_BYTES: usize = 4;
+/// A basis only tells two states of one section apart, so a few digits of the hash are enough.
+const BASIS_DIGITS: usize = 8;
 
 /// All sections in the order of the report, followed by the appendices. The result is empty before
 /// the incident is opened.
@@ -153,7 +153,7 @@ fn compute_basis(generated: &[Content]) -> String {
         }
         tags.iter().for_each(|tag| hasher.update(&tag.text));
     }
-    hasher.finalize().iter().take(BASIS_BYTES).map(|byte| format!("{byte:02x}")).collect()
+    format!("{:.BASIS_DIGITS$}", hex::encode(hasher.finalize()))
 }
 
 /// A suggested section stands where accepting it would put it.

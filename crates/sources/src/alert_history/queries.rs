@@ -2,6 +2,8 @@
 
 use super::{AlertLabels, RULE_LABEL};
 use crate::Source;
+use backon::{ConstantBuilder, Retryable};
+use evidence::query::pattern::escape_pattern;
 use evidence::query::promql::quote;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reason, Series};
@@ -12,7 +14,8 @@ use std::time::{Duration, Instant};
 
 /// People's queries go first. A source that has no free permit for this long is reported as busy.
 const MAX_BUSY_TIME: Duration = Duration::from_secs(10);
-const BUSY_DELAY: Duration = Duration::from_millis(100);
+const BUSY_RETRIES: ConstantBuilder =
+    ConstantBuilder::new().with_delay(Duration::from_millis(100)).without_max_times();
 /// Two scrapes at the longest usual interval.
 pub(super) const SILENCE_SECS: i64 = 120;
 
@@ -80,15 +83,10 @@ impl<'a> Session<'a> {
     }
 
     async fn send(&mut self, query: Query) -> Result<Vec<Series>, Reason> {
-        let started = Instant::now();
-        let reading = loop {
-            match self.source.try_look_up(query.clone()).await {
-                Err(reason) if reason.code == "busy" && started.elapsed() < MAX_BUSY_TIME => {
-                    tokio::time::sleep(BUSY_DELAY).await;
-                }
-                result => break result?,
-            }
-        };
+        let (source, started) = (self.source, Instant::now());
+        let look_up = || source.try_look_up(query.clone());
+        let may_wait = |reason: &Reason| reason.code == "busy" && started.elapsed() < MAX_BUSY_TIME;
+        let reading = look_up.retry(BUSY_RETRIES).when(may_wait).await?;
         if let Some(reason) = reading.reason {
             return Err(reason);
         }
@@ -108,15 +106,8 @@ pub(super) fn select(matchers: &str) -> String {
 }
 
 pub(super) fn match_rules(names: &[String]) -> String {
-    let mut pattern = String::new();
-    for name in names {
-        pattern.extend((!pattern.is_empty()).then_some('|'));
-        for letter in name.chars() {
-            pattern.extend(r"\.+*?()|[]{}^$".contains(letter).then_some('\\'));
-            pattern.push(letter);
-        }
-    }
-    format!("{RULE_LABEL}=~{}", quote(&pattern))
+    let patterns: Vec<_> = names.iter().map(|name| escape_pattern(name)).collect();
+    format!("{RULE_LABEL}=~{}", quote(&patterns.join("|")))
 }
 
 /// The labels of the alert that a series stands for.

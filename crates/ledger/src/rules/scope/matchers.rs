@@ -5,6 +5,7 @@
 //! that have series in `shop` too.
 
 use super::{Extent, Place, Scope};
+use evidence::query::pattern::escape_pattern;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -82,19 +83,9 @@ pub fn match_values<'a>(label: &str, values: impl IntoIterator<Item = &'a str>) 
 
 pub(super) fn write_pattern(values: &BTreeSet<&str>) -> Value {
     let present = values.iter().filter(|value| !value.is_empty());
-    let alternatives: Vec<_> = present.chain(values.get("")).map(|value| escape(value)).collect();
+    let alternatives: Vec<_> =
+        present.chain(values.get("")).map(|value| escape_pattern(value)).collect();
     alternatives.join("|").into()
-}
-
-fn escape(value: &str) -> String {
-    let mut escaped = String::new();
-    for character in value.chars() {
-        if r"\.+*?()|[]{}^$".contains(character) {
-            escaped.push('\\');
-        }
-        escaped.push(character);
-    }
-    escaped
 }
 
 pub(super) fn join(mut matchers: Vec<String>) -> String {

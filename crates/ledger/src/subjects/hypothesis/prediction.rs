@@ -13,7 +13,6 @@ use crate::text::escape_markdown;
 use evidence::query::query_title;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use std::fmt::Write;
 
 const MAX_TERSE_WORDS: usize = 4;
 
@@ -158,11 +157,7 @@ fn compute_seal(
         hash.update(part.len().to_be_bytes());
         hash.update(part);
     }
-    hash.finalize().iter().fold(String::with_capacity(64), |mut hex, byte| {
-        // Writing to a string cannot fail.
-        let _ = write!(hex, "{byte:02x}");
-        hex
-    })
+    hex::encode(hash.finalize())
 }
 
 /// Refuses evidence executed before sealing, since the author could have known its result.

@@ -1,6 +1,7 @@
 //! Writes PromQL from names and label values that a source supplied.
 
 use super::labels::Labels;
+use evidence::query::pattern::escape_pattern;
 use evidence::query::promql::{check_structure, quote};
 use evidence::telemetry::POD_SUFFIX;
 use ledger::rules::scope::match_values;
@@ -35,8 +36,7 @@ pub(in crate::changes) fn match_any(label: &str, values: &BTreeSet<&str>, suffix
     if let (1, Some(value), "") = (values.len(), values.first(), suffix) {
         return format!("{}={}", write_label(label), quote(value));
     }
-    let escaped: Vec<String> =
-        values.iter().map(|value| regex::escape(value).replace("\\-", "-")).collect();
+    let escaped: Vec<String> = values.iter().map(|value| escape_pattern(value)).collect();
     format!("{}=~{}", write_label(label), quote(&format!("({}){suffix}", escaped.join("|"))))
 }
 

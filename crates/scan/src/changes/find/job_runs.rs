@@ -2,6 +2,7 @@
 
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{join_matchers, match_labels, select};
+use evidence::query::pattern::escape_pattern;
 use evidence::query::promql::quote;
 use evidence::telemetry::{POD_SUFFIX, is_instance_label, workload_of_pod};
 
@@ -21,7 +22,7 @@ pub(super) fn write_first_runs(runs: &str, earlier: &str) -> String {
 pub(super) fn write_activity(run: &str, labels: &Labels) -> String {
     // Like a pod's name, that of a run ends with a number or with generated letters.
     let job = workload_of_pod(run);
-    let pattern = regex::escape(job).replace("\\-", "-") + POD_SUFFIX;
+    let pattern = escape_pattern(job) + POD_SUFFIX;
     // Another instance of the exporter may have reported the earlier runs.
     let mut scope = labels.clone();
     scope.retain(|name, _| name != "job_name" && !is_instance_label(name));
