@@ -38,7 +38,6 @@ pub mod accounts;
 pub mod analyzer;
 pub mod audit;
 pub mod auth;
-pub mod caches;
 pub mod commands;
 pub mod files;
 pub mod handle;
@@ -53,6 +52,8 @@ pub mod result_views;
 pub mod results;
 pub mod tasks;
 pub mod traps;
+
+pub use sources::caches;
 
 use service_types::error::ApiError;
 

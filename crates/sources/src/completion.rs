@@ -2,6 +2,7 @@
 
 use super::Source;
 use crate::browse::has_words;
+use crate::caches::{Cache, Caches, Cost};
 use crate::clock::{Clock, is_recent};
 use crate::metadata::Declarations;
 use crate::offload::offload_response;
@@ -9,6 +10,7 @@ use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
 use evidence::responses::transport;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 const CACHE_TTL_SECS: i64 = 60;
 
@@ -16,7 +18,7 @@ const CACHE_TTL_SECS: i64 = 60;
 pub(crate) const MAX_ITEMS: usize = 10_000;
 
 /// Cache entries per source.
-const MAX_CACHED: usize = 64;
+const MAX_CACHED: u64 = 64;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "about", rename_all = "snake_case")]
@@ -57,13 +59,20 @@ pub(super) struct NameFilter {
     pub words: Vec<String>,
 }
 
-pub(super) type CacheKey = (CompletionRequest, NameFilter);
+/// Its lists do not expire, because an old one is served while the source is stressed or busy.
+pub(super) type ListCache = Cache<(CompletionRequest, NameFilter), Arc<CachedList>>;
 
-pub(super) struct CacheEntry {
+pub(super) struct CachedList {
+    kind: CompletionRequest,
+    name_filter: NameFilter,
     at: Micros,
     items: Vec<CompletionItem>,
     /// Only the list of metadata has any.
     pub declarations: Declarations,
+}
+
+pub(super) fn create_cache() -> ListCache {
+    Cache::new(&Caches::default(), MAX_CACHED, |_, _| Cost::ONE)
 }
 
 pub(super) async fn complete(
@@ -83,18 +92,14 @@ pub(super) async fn complete(
 
 /// The fields of an index as they were last fetched, however long ago. Empty if they never were.
 pub(super) fn recall_fields(target: &Source, index: &str) -> Vec<CompletionItem> {
-    let items = target.with_completions(|cache| {
-        let lists = cache.iter().filter(|((kind, name_filter), _)| {
-            *kind == CompletionRequest::Fields
-                && name_filter.index == index
-                && name_filter.words.is_empty()
-        });
-        // The list for a window is the one from which searches were built.
-        let latest =
-            lists.max_by_key(|((_, name_filter), entry)| (name_filter.range.is_some(), entry.at));
-        latest.map(|(_, entry)| entry.items.clone())
+    let lists = target.completions.list_values().into_iter().filter(|list| {
+        list.kind == CompletionRequest::Fields
+            && list.name_filter.index == index
+            && list.name_filter.words.is_empty()
     });
-    items.unwrap_or_default()
+    // The list for a window is the one from which searches were built.
+    let latest = lists.max_by_key(|list| (list.name_filter.range.is_some(), list.at));
+    latest.map(|list| list.items.clone()).unwrap_or_default()
 }
 
 /// Widens a window to whole hours, so that similar searches share a cached list.
@@ -116,14 +121,13 @@ pub(super) async fn complete_within(
     let window = name_filter.range.map(|(start, end)| Window { start, end });
     let fetch =
         target.client.fetch_completions_within(target, &kind, &name_filter.index, window)?;
-    let key = (kind.clone(), name_filter.clone());
+    let slot = target.completions.slot((kind.clone(), name_filter.clone()));
     let stressed = !target.allows_background_requests().await;
-    let cached_items = target
-        .with_completions(|cache| cache.get(&key).map(|cached| (cached.at, cached.items.clone())));
-    if let Some((at, items)) = &cached_items
-        && (stressed || is_recent(*at, CACHE_TTL_SECS, clock.now()))
+    let cached = slot.get().await;
+    if let Some(list) = &cached
+        && (stressed || is_recent(list.at, CACHE_TTL_SECS, clock.now()))
     {
-        return Ok(items.clone());
+        return Ok(list.items.clone());
     }
     let name = &target.config.name;
     if stressed {
@@ -142,7 +146,7 @@ pub(super) async fn complete_within(
                 "Write the query by hand, or wait.",
             )
         };
-        return cached_items.map(|(_, items)| items).ok_or_else(busy);
+        return cached.map(|list| list.items.clone()).ok_or_else(busy);
     };
     let fetched = target.apply_limits(fetch).await;
     if let Some(refusal) = &fetched.refusal {
@@ -172,12 +176,10 @@ pub(super) async fn complete_within(
         _ => Declarations::default(),
     };
     let items = to_items(&kind, reading.data, &name_filter.words);
-    target.with_completions(|cache| {
-        if cache.len() >= MAX_CACHED {
-            cache.clear();
-        }
-        cache.insert(key, CacheEntry { at: clock.now(), items: items.clone(), declarations });
-    });
+    let (kind, name_filter) = slot.key().clone();
+    let list =
+        CachedList { kind, name_filter, at: clock.now(), items: items.clone(), declarations };
+    slot.insert(Arc::new(list)).await;
     Ok(items)
 }
 

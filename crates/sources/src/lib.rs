@@ -15,11 +15,13 @@
 //! | `completion`, `metadata`, `browse`, `tools`, `alert_history` | A source's names, tools and past alerts |
 //! | `health`, `progress`, `outcomes` | A source's health and activity |
 //! | `request` | A query as a curl command or a link |
+//! | `caches` | The type of cache, which the services use too |
 //! | `clock` | The system time |
 
 mod admission;
 pub mod alert_history;
 mod browse;
+pub mod caches;
 pub mod clock;
 mod completion;
 pub mod config;
@@ -65,7 +67,6 @@ use crate::clock::Clock;
 use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Connection, SourceConfig, SourceOptionsMap};
 use admission::AdmissionControl;
-use completion::{CacheEntry, CacheKey};
 use connectors::{Client, Connector, Progress, SourceKeys, find_by_kind};
 use evidence::import::paste::KnownSource;
 use evidence::query::Query;
@@ -80,7 +81,6 @@ use ledger::model::event::SourceMode;
 use queue::QueryQueue;
 use recording::ReplayClient;
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
@@ -122,7 +122,7 @@ pub struct Source {
     outcomes: outcomes::OutcomeCounts,
     /// Held by the scan that is running.
     scanning: tokio::sync::Mutex<()>,
-    completions: Mutex<HashMap<CacheKey, CacheEntry>>,
+    completions: completion::ListCache,
     rule_fetch: connectors::RuleFetch,
     alert_history: alert_history::HistoryCache,
     folder: OnceLock<PathBuf>,
@@ -185,10 +185,6 @@ impl Source {
     fn set_health(&self, health: Health) -> Health {
         self.health.lock().unwrap_or_else(PoisonError::into_inner).clone_from(&health);
         health
-    }
-
-    fn with_completions<T>(&self, work: impl FnOnce(&mut HashMap<CacheKey, CacheEntry>) -> T) -> T {
-        work(&mut self.completions.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
 
@@ -254,7 +250,7 @@ impl Sources {
                 mode: Default::default(),
                 failures: Default::default(),
                 outcomes: Default::default(),
-                completions: Mutex::default(),
+                completions: completion::create_cache(),
                 rule_fetch: connectors::RuleFetch::default(),
                 alert_history: Default::default(),
                 scanning: Default::default(),

@@ -88,8 +88,7 @@ fn read_unit(unit: &str) -> &'static str {
 impl Sources {
     /// What the metadata that was last listed says about the values of a query. Sends no request.
     pub fn recall_description(&self, source: &str, used: &MetricUse) -> Option<MetricDescription> {
-        self.find(source)?.with_completions(|cache| {
-            cache.values().find_map(|entry| entry.declarations.describe(used))
-        })
+        let lists = self.find(source)?.completions.list_values();
+        lists.iter().find_map(|list| list.declarations.describe(used))
     }
 }

@@ -3,26 +3,34 @@
 
 use super::{esql, field_caps_path};
 use crate::Source;
+use crate::caches::{Cache, Caches, Cost, Slot};
 use crate::fetch::Request;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Reading, Reason};
 use serde::Deserialize;
-use std::collections::{BTreeMap, HashMap};
-use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::time::Duration;
 
 const CACHE_TTL: Duration = Duration::from_secs(60);
+/// Far more than the searches of one minute name.
+const MAX_VERIFIED: u64 = 10_000;
 const MAX_NAMED_INDICES: usize = 3;
 
-/// When each pair of index expression and field last passed a check of the mapping.
-#[derive(Debug, Default)]
-pub(super) struct VerifiedFields(Mutex<HashMap<(String, String), Instant>>);
+/// The pairs of index expression and field that have recently passed a check of the mapping.
+pub(super) struct VerifiedFields(Cache<(String, String), ()>);
 
-impl VerifiedFields {
-    pub fn lock(&self) -> MutexGuard<'_, HashMap<(String, String), Instant>> {
-        let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        entries.retain(|_, at| at.elapsed() < CACHE_TTL);
-        entries
+impl Default for VerifiedFields {
+    fn default() -> Self {
+        Self(Cache::new(&Caches::default(), MAX_VERIFIED, |_, _| {
+            Cost::ONE.expiring_after(CACHE_TTL)
+        }))
+    }
+}
+
+impl fmt::Debug for VerifiedFields {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("VerifiedFields")
     }
 }
 
@@ -59,6 +67,10 @@ impl FieldCaps {
 }
 
 impl VerifiedFields {
+    pub fn slot(&self, index: &str, field: &str) -> Slot<(String, String), ()> {
+        self.0.slot((index.to_owned(), field.to_owned()))
+    }
+
     /// Describes the indices that the window filtered out entirely. The caller must hold a permit.
     pub async fn describe_gap(&self, target: &Source, query: &Query) -> Option<String> {
         let (index, field) = match &query.ask {
@@ -108,8 +120,8 @@ impl VerifiedFields {
         index: &str,
         field: &str,
     ) -> Option<FieldCaps> {
-        let key = (index.to_owned(), field.to_owned());
-        let is_verified = self.lock().contains_key(&key);
+        let slot = self.slot(index, field);
+        let is_verified = slot.get().await.is_some();
         if field.is_empty() || is_verified || !target.allows_background_requests().await {
             return None;
         }
@@ -119,7 +131,7 @@ impl VerifiedFields {
         let fetched = target.send(&request).await;
         let caps: FieldCaps = serde_json::from_slice(&fetched.body).ok()?;
         if caps.fields.contains_key(field) && caps.list_unmapped(field).is_empty() {
-            self.lock().insert(key, Instant::now());
+            slot.insert(()).await;
             return None;
         }
         // Only the field and its parents were requested. Any other response proves nothing about it.

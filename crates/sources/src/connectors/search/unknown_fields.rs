@@ -7,7 +7,6 @@ use crate::fetch::Request;
 use evidence::query::{Query, dsl};
 use evidence::responses::elasticsearch::fields::{accounts_for, describe_unknown, list_named};
 use std::collections::BTreeSet;
-use std::time::Instant;
 
 /// The types of fields that hold only other fields.
 const CONTAINERS: [&str; 2] = ["object", "nested"];
@@ -22,13 +21,15 @@ pub(super) async fn warn(
     // The log explorer has checked its fields before it built the request.
     let index = query.ask.index().filter(|_| query.ask.exploration().is_none())?;
     let (_, body) = dsl::build_search(&query.ask, query.window).ok()?;
-    let key = |field: &str| (index.to_owned(), field.to_owned());
     let time_field = query.ask.time_field();
-    let mut fields = list_named(body.get("query")?);
-    fields.retain(|field| {
-        let is_runtime = body.get("runtime_mappings").is_some_and(|all| all.get(field).is_some());
-        !is_runtime && time_field != Some(field.as_str()) && !known.lock().contains_key(&key(field))
-    });
+    let mut fields = Vec::new();
+    for field in list_named(body.get("query")?) {
+        let is_runtime = body.get("runtime_mappings").is_some_and(|all| all.get(&field).is_some());
+        let is_known = known.slot(index, &field).get().await.is_some();
+        if !is_runtime && !is_known && time_field != Some(field.as_str()) {
+            fields.push(field);
+        }
+    }
     if fields.is_empty() || !source.allows_background_requests().await {
         return None;
     }
@@ -48,7 +49,7 @@ pub(super) async fn warn(
             accounts_for(name, field) && !CONTAINERS.iter().any(|kind| types.contains_key(*kind))
         });
         if exists {
-            known.lock().insert(key(field), Instant::now());
+            known.slot(index, field).insert(()).await;
         } else {
             warnings.push(describe_unknown(field));
         }

@@ -86,6 +86,12 @@ impl<K: Eq + Hash + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Cac
             assess: self.assess.clone(),
         }
     }
+
+    /// In no particular order.
+    pub(crate) fn list_values(&self) -> Vec<V> {
+        let table = lock(&self.current.table).clone();
+        table.0.iter().filter_map(|(_, kept)| kept.value.downcast_ref().cloned()).collect()
+    }
 }
 
 /// The place of one key in a [`Cache`].
