@@ -22,6 +22,7 @@ mod restore;
 mod serve;
 mod source;
 mod storage;
+mod table;
 mod token;
 mod transfer;
 mod trap;

@@ -2,8 +2,10 @@
 
 use super::error::CliError;
 use super::storage::StorageOptions;
+use super::table::start_table;
 use super::token::{explain, open_engine, print_result};
 use clap::{Args, Subcommand};
+use comfy_table::CellAlignment;
 use core_services::access::command_line_session;
 use engine::Engine;
 use evidence::display::format_size;
@@ -84,15 +86,17 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
 async fn list(engine: &Engine) -> Result<String, CliError> {
     let incidents = engine.redactor.list_stored_incidents(&command_line_session()).await;
     let incidents = incidents.map_err(|error| explain("could not list the incidents", error))?;
-    let width = incidents.iter().map(|one| one.row.slug.0.len()).fold("SLUG".len(), usize::max);
-    let mut lines = vec![format!("{:<width$}  VISIBILITY  {:>8}  TITLE", "SLUG", "SIZE")];
+    let mut table = start_table(&["SLUG", "VISIBILITY", "SIZE", "TITLE"]);
+    if let Some(sizes) = table.column_mut(2) {
+        sizes.set_cell_alignment(CellAlignment::Right);
+    }
     for incident in incidents {
         let visibility = if incident.private { "private" } else { "everyone" };
         let title = incident.row.title.replace(char::is_control, " ");
-        let (slug, size) = (&incident.row.slug.0, format_size(incident.bytes));
-        lines.push(format!("{slug:<width$}  {visibility:<10}  {size:>8}  {title}"));
+        let size = format_size(incident.bytes);
+        table.add_row([incident.row.slug.0.as_str(), visibility, size.as_str(), title.as_str()]);
     }
-    Ok(lines.join("\n"))
+    Ok(table.trim_fmt())
 }
 
 async fn recover(engine: &Engine, slug: &Slug, account: &str) -> Result<String, CliError> {

@@ -6,6 +6,7 @@ mod credential;
 use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::storage::StorageOptions;
+use super::table::start_table;
 use crate::demo::{self, DemoError};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use core_services::access::command_line_session;
@@ -213,14 +214,7 @@ async fn list(engine: &Engine, incident: Option<Slug>) -> Result<String, CliErro
         tokens.retain(|token| token.scope.incident() == Some(slug));
     }
     let names = engine.auth.names().await.map_err(|error| CliError::from_auth(context, &error))?;
-    let mut rows = vec![ListedToken {
-        id: "ID".to_owned(),
-        expires: "EXPIRES".to_owned(),
-        usage: "QUERIES".to_owned(),
-        scope: "SCOPE".to_owned(),
-        name: "NAME".to_owned(),
-    }];
-    rows.extend(tokens.into_iter().map(|token| ListedToken {
+    let mut rows = Vec::from_iter(tokens.into_iter().map(|token| ListedToken {
         expires: format_expiry(token.expires),
         usage: format!("{}/{}", token.queries_used, token.query_budget),
         scope: format_scope(&token, &names),
@@ -233,11 +227,11 @@ async fn list(engine: &Engine, incident: Option<Slug>) -> Result<String, CliErro
         let alert_tokens = alerts::load(engine, context).await?;
         rows.extend(alert_tokens.into_iter().map(|info| alerts::describe(info, &names)));
     }
-    let width = rows.iter().map(|row| row.scope.chars().count()).max().unwrap_or(0);
-    let lines = rows.iter().map(|ListedToken { id, expires, usage, scope, name }| {
-        format!("{id:<12}  {expires:<20}  {usage:<11}  {scope:<width$}  {name}")
-    });
-    Ok(lines.collect::<Vec<_>>().join("\n"))
+    let mut table = start_table(&["ID", "EXPIRES", "QUERIES", "SCOPE", "NAME"]);
+    for ListedToken { id, expires, usage, scope, name } in rows {
+        table.add_row([id, expires, usage, scope, name]);
+    }
+    Ok(table.trim_fmt())
 }
 
 async fn revoke(engine: &Engine, id_or_name: &str) -> Result<String, CliError> {

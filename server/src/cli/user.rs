@@ -4,6 +4,7 @@ use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::read::read_input;
 use super::storage::StorageOptions;
+use super::table::start_table;
 use super::token::{build_engine, explain};
 use clap::{Args, Subcommand};
 use core_services::audit::system_ledger::append;
@@ -272,9 +273,7 @@ async fn list_accounts(options: &StorageOptions) -> Result<(), CliError> {
 }
 
 async fn format_accounts(people: People) -> Result<String, AuthError> {
-    // The name comes last because it may contain spaces.
-    let row = |status: &str, kind: &str, name: &str| format!("{status:<10}{kind:<8}{name}");
-    let mut rows = vec![row("STATUS", "TYPE", "NAME")];
+    let mut table = start_table(&["STATUS", "TYPE", "NAME"]);
     for person in people.list_people().await? {
         let status = if people.find_enabled_person(&person.actor).await?.is_some() {
             "active"
@@ -286,9 +285,9 @@ async fn format_accounts(people: People) -> Result<String, AuthError> {
             (false, true) => "admin",
             (false, false) => "person",
         };
-        rows.push(row(status, kind, &person.name));
+        table.add_row([status, kind, person.name.as_str()]);
     }
-    Ok(rows.join("\n"))
+    Ok(table.trim_fmt())
 }
 
 /// Opens an existing installation for the duration of `work`.
