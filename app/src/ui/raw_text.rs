@@ -1,5 +1,6 @@
 //! `<textarea>` and `<title>`, whose content Leptos writes to the page unescaped. Use these components to put text in either.
 
+use html_escape::encode_text;
 use leptos::html;
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -13,7 +14,7 @@ pub(crate) fn TextArea(
     let content = if cfg!(feature = "ssr") {
         // HTML parsers drop one line break after the start tag.
         let padding = if text.starts_with(['\r', '\n']) { "\n" } else { "" };
-        format!("{padding}{}", escape(&text))
+        format!("{padding}{}", encode_text(&text))
     } else {
         text
     };
@@ -25,15 +26,11 @@ pub(crate) fn TextArea(
 pub(crate) fn PageTitle(text: impl Fn() -> String + Send + Sync + 'static) -> impl IntoView {
     // The server writes the title after the page, when the page's signals may already be disposed.
     let text = if cfg!(feature = "ssr") {
-        TextProp::from(escape(&untrack(text)))
+        TextProp::from(encode_text(&untrack(text)).into_owned())
     } else {
         // `Title` keeps the closure of a rebuilt page, and calls it after that page is disposed.
         let scope = StoredValue::new(());
         TextProp::from(move || if scope.is_disposed() { "Inquest".to_owned() } else { text() })
     };
     view! { <Title text/> }
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

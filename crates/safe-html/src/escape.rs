@@ -19,15 +19,6 @@ pub fn printable(text: &str) -> impl Iterator<Item = char> {
 
 /// Escapes text for HTML or SVG content and double-quoted attributes.
 pub fn escape_html(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for letter in printable(text) {
-        match letter {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            letter => out.push(letter),
-        }
-    }
-    out
+    let text: String = printable(text).collect();
+    html_escape::encode_double_quoted_attribute(&text).into_owned()
 }

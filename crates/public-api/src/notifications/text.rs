@@ -60,16 +60,11 @@ fn cut_at_word(text: &str, end: usize) -> &str {
 /// Mattermost, which a zero-width space breaks. Email addresses stay intact.
 fn escape(text: &str) -> String {
     let mut escaped = String::new();
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '@' if !escaped.ends_with(|last: char| last.is_ascii_alphanumeric()) => {
-                escaped.push_str("@\u{200b}");
-            }
-            _ => escaped.push(letter),
-        }
+    for letter in html_escape::encode_text(text).chars() {
+        let is_mention =
+            letter == '@' && !escaped.ends_with(|last: char| last.is_ascii_alphanumeric());
+        escaped.push(letter);
+        escaped.extend(is_mention.then_some('\u{200b}'));
     }
     escaped
 }

@@ -361,15 +361,7 @@ fn strip_markup(text: &str, names: &BTreeMap<String, String>) -> String {
         rest = next;
     }
     out.push_str(rest);
-    let entities = [
-        ("&nbsp;", " "),
-        ("&lt;", "<"),
-        ("&gt;", ">"),
-        ("&quot;", "\""),
-        ("&#39;", "'"),
-        ("&amp;", "&"),
-    ];
-    entities.into_iter().fold(out, |text, (entity, letter)| text.replace(entity, letter))
+    html_escape::decode_html_entities(&out.replace("&nbsp;", " ")).into_owned()
 }
 
 /// Whether the text between angle brackets is an HTML tag that chats use for formatting.
