@@ -108,11 +108,12 @@ function isSignedFor(service, { method, url, headers }, body) {
 const bodies = {
   gzip: gzipSync(metrics),
   deflate: deflateSync(metrics),
-  brotli: brotliCompressSync(metrics),
+  br: brotliCompressSync(metrics),
   oversized: gzipSync(Buffer.alloc(8 << 20, " ")),
-  cut: gzipSync(metrics).subarray(0, 60),
+  undeclared: gzipSync(metrics),
   noise: createHash("sha512").digest(),
 };
+const encodings = { gzip: "gzip", deflate: "deflate", br: "br", oversized: "gzip" };
 
 test("credentials and responses", async (t) => {
   const received = new Map();
@@ -122,6 +123,7 @@ test("credentials and responses", async (t) => {
     if (query === "echo") return response.writeHead(403).end(`denied: ${JSON.stringify(request.headers)}`);
     const service = request.url.match(/^\/(aps|es)\//)?.[1];
     if (service && !isSignedFor(service, request, body)) return response.writeHead(403).end("wrong signature");
+    if (encodings[query]) response.setHeader("content-encoding", encodings[query]);
     response.end(service === "es" ? hits : (bodies[query] ?? metrics));
   });
   const unreached = await startStub(t, (_, response) => response.writeHead(500).end());
@@ -174,16 +176,21 @@ test("credentials and responses", async (t) => {
     for (const index of ["app", "logs-*,eu:app", "<logs-{now/d}>"]) assert.equal((await query("es", "{}", { index })).outcome, "value", index);
   });
 
-  await t.test("undeclared compression is decoded up to the size limit", async () => {
-    for (const name of ["gzip", "deflate", "brotli"]) {
+  await t.test("compression is decoded up to the size limit", async () => {
+    for (const name of ["gzip", "deflate", "br"]) {
       const { id, outcome } = await query("plain", name);
       assert.deepEqual([outcome, await read(`${id}/raw`)], ["value", String(metrics)], name);
     }
     assert.equal((await query("plain", "oversized")).error.cause, "the response is larger than 1 MiB");
   });
 
+  await t.test("a source is not offered Zstandard, which makes OpenSearch 2.19.0 hang", async () => {
+    await query("plain", "up");
+    assert.equal(received.get("up").headers["accept-encoding"], "gzip,br");
+  });
+
   await t.test("binary is described, never printed", async () => {
-    for (const name of ["cut", "noise"]) {
+    for (const name of ["undeclared", "noise"]) {
       const { id, error } = await query("plain", name);
       assert.equal(error.source_message, `status 200, ${bodies[name].length} bytes of binary data`);
       assert.ok(!(await read(id)).includes("\ufffd"));

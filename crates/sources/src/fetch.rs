@@ -6,7 +6,6 @@
 mod annotations;
 mod client;
 mod credentials;
-mod decode;
 mod endpoint;
 mod patience;
 
@@ -270,21 +269,13 @@ impl Fetcher {
         body: &mut Vec<u8>,
     ) -> Result<(), Failure> {
         let limit_bytes = self.max_body_bytes;
-        let check_size = |size: usize| {
-            if size as u64 > limit_bytes { Err(Failure::TooLarge { limit_bytes }) } else { Ok(()) }
-        };
         while let Some(chunk) = response.chunk().await.map_err(|error| self.classify(&error))? {
             body.extend_from_slice(&chunk);
-            check_size(body.len())?;
+            if body.len() as u64 > limit_bytes {
+                return Err(Failure::TooLarge { limit_bytes });
+            }
         }
-        if !decode::starts_as_text(body) {
-            let raw = std::mem::take(body);
-            let decode = move || decode::decompress(&raw, limit_bytes).unwrap_or(raw);
-            *body = tokio::task::spawn_blocking(decode)
-                .await
-                .map_err(|error| Failure::Other(error.to_string()))?;
-        }
-        check_size(body.len())
+        Ok(())
     }
 
     fn build(&self, request: &Request) -> reqwest::Result<reqwest::Request> {

@@ -3,6 +3,7 @@
 use super::CONNECT_TIMEOUT;
 use crate::config::options::{ClientIdentity, SourceOptions};
 use crate::config::{ConfigError, Live};
+use reqwest::header::{ACCEPT_ENCODING, HeaderMap, HeaderValue};
 use reqwest::{Client, redirect};
 use rustls::ClientConfig;
 use rustls::client::danger::ServerCertVerifier;
@@ -18,7 +19,10 @@ pub(super) fn build(
     options: &SourceOptions,
 ) -> Result<Client, ConfigError> {
     let client_error = |source| ConfigError::Client { name: name.to_owned(), source };
+    // OpenSearch 2.19.0 never finishes its response if it is offered Zstandard.
+    let encodings = HeaderMap::from_iter([(ACCEPT_ENCODING, HeaderValue::from_static("gzip,br"))]);
     let mut builder = Client::builder()
+        .default_headers(encodings)
         .user_agent(concat!("inquest/", env!("CARGO_PKG_VERSION")))
         .no_proxy()
         .redirect(redirect::Policy::none())

@@ -82,8 +82,13 @@ async fn retry_after_sets_the_time_to_wait() {
 }
 
 #[tokio::test]
-async fn undeclared_zstd_is_decoded() {
-    let stub = Stub::start(|_| json(zstd::encode_all(ONE_SERIES.as_bytes(), 0).unwrap())).await;
+async fn zstd_is_decoded() {
+    let stub = Stub::start(|_| {
+        let mut response = json(zstd::encode_all(ONE_SERIES.as_bytes(), 0).unwrap());
+        response.headers_mut().insert(header::CONTENT_ENCODING, "zstd".parse().unwrap());
+        response
+    })
+    .await;
     let fixture = Fixture::prometheus(&stub.url, "");
     assert_eq!(
         fixture.read_blob(&fixture.answer().await.raw.unwrap()).await,
