@@ -1,6 +1,7 @@
-// An uploaded image is recognized by its content, whichever route it takes.
+// An uploaded image or workbook is recognized by its content, whichever route it takes.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
@@ -45,12 +46,21 @@ for (const [name, route] of Object.entries(ROUTES)) {
   });
 
   test(`a file sent through ${name} that only claims to be an image stays a file`, async () => {
-    for (const text of ["GIF8", '<svg xmlns="http://www.w3.org/2000/svg"/>']) {
+    for (const text of ["GIF8", "GIFT cards are down\n", "restart WEBPROXY\n", '<svg xmlns="http://www.w3.org/2000/svg"/>']) {
       const { servedType, material } = await upload(route, Buffer.from(text), "image/png");
       assert.deepEqual([servedType, material.is], ["text/plain; charset=utf-8", "file"]);
     }
   });
 }
+
+test("an uploaded workbook gets the advice to save it as CSV", async () => {
+  for (const name of ["report.xlsx", "report.xls", "report.ods"]) {
+    const content = await readFile(new URL(`../samples/inputs/${name}`, import.meta.url));
+    const { id } = await upload(ROUTES.REST, content, "application/octet-stream");
+    assert.match(await (await server.ada.get(`/i/${server.slug}/${id}`)).text(), /save it as CSV/i, name);
+    assert.match(JSON.stringify(await rest.call(`/evidence/${id}`)), /save it as CSV/i, name);
+  }
+});
 
 test("the post-mortem shows an image from REST as the proof of a cause", async () => {
   const { id } = await upload(ROUTES.REST, IMAGES["image/png"], "image/png");

@@ -4,6 +4,7 @@ mod decode;
 mod framing;
 mod loki;
 mod options;
+mod signature;
 pub mod text;
 pub mod time;
 
@@ -13,6 +14,7 @@ pub use framing::find_json;
 pub use framing::{Prefix, strip_framing};
 pub(crate) use framing::{is_docker_log, strip_runtime_prefix};
 pub use options::Options;
+pub use signature::is_binary_byte;
 
 use crate::input::time::TimeReader;
 use evidence::formats::skipped::Skipped;

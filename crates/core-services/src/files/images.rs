@@ -1,20 +1,15 @@
 //! Recognizes the image formats that pages and exports show. SVG is not among them, because it can
 //! contain scripts.
 
-/// The length of the longest signature, which is WebP's.
-pub(crate) const SIGNATURE_BYTES: usize = 12;
+use file_readers::input::is_binary_byte;
+
+const SHOWN_TYPES: [&str; 4] = ["image/png", "image/jpeg", "image/webp", "image/gif"];
+/// The length of GIF's header. In each format, this many bytes include one that text lacks.
+pub(crate) const SIGNATURE_BYTES: usize = 13;
 
 /// Returns the media type of the image that starts with `head`, or `None` for any other file.
 pub fn detect_image_type(head: &[u8]) -> Option<&'static str> {
-    if head.starts_with(b"\x89PNG\r\n\x1a\n") {
-        Some("image/png")
-    } else if head.starts_with(b"\xff\xd8\xff") {
-        Some("image/jpeg")
-    } else if head.starts_with(b"RIFF") && head.get(8..SIGNATURE_BYTES) == Some(b"WEBP") {
-        Some("image/webp")
-    } else if head.starts_with(b"GIF87a") || head.starts_with(b"GIF89a") {
-        Some("image/gif")
-    } else {
-        None
-    }
+    // `infer` would take any text that begins with "GIF" for an image.
+    let is_binary = head.iter().copied().take(SIGNATURE_BYTES).any(is_binary_byte);
+    SHOWN_TYPES.into_iter().find(|media_type| is_binary && infer::is_mime(head, media_type))
 }

@@ -12,8 +12,6 @@ use store::blobs::BlobStore;
 use tokio_util::io::{StreamReader, SyncIoBridge};
 use tokio_util::sync::CancellationToken;
 
-const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
-
 pub(super) struct OpenBlob {
     pub is_gzip: bool,
     chunks: BoxStream<'static, io::Result<Vec<u8>>>,
@@ -28,7 +26,7 @@ impl OpenBlob {
         check_reads()?;
         let mut chunks = blobs.stream(ledger, blob).await.map_err(read_failed)?.fuse();
         let first = chunks.try_next().await.map_err(stream_failed)?.unwrap_or_default();
-        let is_gzip = first.starts_with(&GZIP_MAGIC);
+        let is_gzip = infer::archive::is_gz(&first);
         Ok(Self { is_gzip, chunks: stream::iter([Ok(first)]).chain(chunks).boxed() })
     }
 

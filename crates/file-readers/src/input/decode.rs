@@ -3,8 +3,11 @@
 //! Stored citations depend on how lines are counted: from the first that is not blank, and by line
 //! feeds if the file has any.
 
+use super::signature::{self, is_binary_byte};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::read::MultiGzDecoder;
+use infer::archive::is_gz;
 use std::collections::VecDeque;
 use std::io::{self, Cursor, ErrorKind, Read};
 
@@ -14,21 +17,11 @@ const MAX_LINE_BYTES: usize = 4 * 1024 * 1024;
 /// Bounds the work that a small gzip file can cause.
 const MAX_UNPACKED_BYTES: u64 = 1024 * 1024 * 1024;
 const SNIFF_BYTES: usize = 4096;
-const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+const GZIP_SIGNATURE_BYTES: u64 = 3;
 const ESCAPE: u8 = 0x1b;
-/// Archive formats, with the offset and bytes that identify them.
-const ARCHIVES: [(&str, usize, &[u8]); 4] = [
-    ("ZIP", 0, b"PK\x03\x04"),
-    ("tar", 256, b"\0ustar"),
-    ("Zstandard", 0, b"\x28\xb5\x2f\xfd"),
-    ("xz", 0, b"\xfd7zXZ"),
-];
-/// The starts of PDF, bzip2 and RAR files, which can pass for text although their content is packed.
-const PACKED_STARTS: [&[u8]; 3] = [b"%PDF-", b"BZh", b"Rar!"];
 
 pub struct Decoder<'a> {
     source: io::Take<Box<dyn Read + 'a>>,
-    utf16: Option<encoding_rs::Decoder>,
     /// Bytes that have been read but not returned. UTF-16 is already converted.
     pending: Vec<u8>,
     /// Chunks that are returned before any other.
@@ -51,14 +44,14 @@ impl<'a> Decoder<'a> {
 
     fn open_bounded(source: &'a mut dyn Read, max_unpacked_bytes: u64) -> io::Result<Self> {
         let mut magic = Vec::new();
-        (&mut *source).take(2).read_to_end(&mut magic)?;
-        let is_gzip = magic == GZIP_MAGIC;
+        (&mut *source).take(GZIP_SIGNATURE_BYTES).read_to_end(&mut magic)?;
+        let is_gzip = is_gz(&magic);
         let source = Cursor::new(magic).chain(source);
         let source: Box<dyn Read + 'a> =
             if is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) };
+        let limit = if is_gzip { max_unpacked_bytes } else { u64::MAX };
         let mut decoder = Self {
-            source: source.take(if is_gzip { max_unpacked_bytes } else { u64::MAX }),
-            utf16: None,
+            source: source.take(limit),
             pending: Vec::new(),
             queued: VecDeque::new(),
             is_exhausted: false,
@@ -69,38 +62,29 @@ impl<'a> Decoder<'a> {
             problem: None,
         };
         decoder.read_block()?;
-        decoder.choose_encoding();
+        match signature::advise(&decoder.pending) {
+            Some(advice) => decoder.problem = Some(advice),
+            None => decoder.encoding = detect_encoding(&decoder.pending),
+        }
+        if decoder.encoding.is_none() {
+            decoder.discard_rest();
+        } else if decoder.encoding != Some(UTF_8) {
+            let start = Cursor::new(std::mem::take(&mut decoder.pending));
+            let utf16 = start.chain(decoder.source.into_inner());
+            let utf8: Box<dyn Read + 'a> =
+                Box::new(DecodeReaderBytesBuilder::new().encoding(decoder.encoding).build(utf16));
+            decoder.source = utf8.take(limit);
+            decoder.read_block()?;
+        }
         let head = decoder.pending.trim_ascii();
         decoder.has_cr_line_ends = head.contains(&b'\r') && !head.contains(&b'\n');
         Ok(decoder)
     }
 
-    fn choose_encoding(&mut self) {
-        let head = self.pending.get(..SNIFF_BYTES).unwrap_or(&self.pending);
-        let archive = ARCHIVES.iter().find(|(_, offset, magic)| {
-            head.get(*offset..).is_some_and(|rest| rest.starts_with(magic))
-        });
-        match archive {
-            Some((name, ..)) => {
-                self.problem =
-                    Some(format!("This is a {name} archive. Unpack it and add its files."))
-            }
-            None => self.encoding = detect_encoding(head),
-        }
-        match self.encoding {
-            None => self.discard_rest(),
-            Some(encoding) if encoding != UTF_8 => {
-                self.utf16 = Some(encoding.new_decoder());
-                self.convert_utf16(0);
-            }
-            Some(_) => {}
-        }
-    }
-
     /// Whether decoding a file yields all its content, so that a search of the text is complete.
     pub fn can_read_whole(source: &'a mut dyn Read) -> io::Result<bool> {
         let mut decoder = Self::open(source)?;
-        if PACKED_STARTS.iter().any(|start| decoder.pending.starts_with(start)) {
+        if signature::is_packed(&decoder.pending) {
             return Ok(false);
         }
         // Only the end of gzip data shows whether it is damaged or too large.
@@ -166,7 +150,6 @@ impl<'a> Decoder<'a> {
     }
 
     fn read_block(&mut self) -> io::Result<()> {
-        let start = self.pending.len();
         self.pending.reserve(usize::try_from(BLOCK_BYTES).unwrap_or_default());
         match (&mut self.source).take(BLOCK_BYTES).read_to_end(&mut self.pending) {
             Ok(count) => self.is_exhausted = (count as u64) < BLOCK_BYTES,
@@ -187,19 +170,7 @@ impl<'a> Decoder<'a> {
         if self.source.limit() == 0 {
             self.problem = Some("Only the first 1 GiB of the unpacked file was read.".to_owned());
         }
-        self.convert_utf16(start);
         Ok(())
-    }
-
-    /// Converts the pending bytes from `start` on, if the file is UTF-16.
-    fn convert_utf16(&mut self, start: usize) {
-        let Some(decoder) = &mut self.utf16 else { return };
-        let block = self.pending.split_off(start);
-        let mut text =
-            String::with_capacity(decoder.max_utf8_buffer_length(block.len()).unwrap_or(0));
-        // The buffer has room for the whole block, and malformed input is replaced.
-        let _ = decoder.decode_to_string(&block, &mut text, false);
-        self.pending.extend_from_slice(text.as_bytes());
     }
 }
 
@@ -209,7 +180,7 @@ impl<'a> Decoder<'a> {
 /// # Errors
 /// Fails if the gzip data is damaged.
 pub fn gunzip(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
-    if !bytes.starts_with(&GZIP_MAGIC) {
+    if !is_gz(&bytes) {
         return Ok(bytes);
     }
     let mut unpacked = Vec::new();
@@ -220,8 +191,10 @@ pub fn gunzip(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
     }
 }
 
-/// Returns `None` for binary data.
-fn detect_encoding(head: &[u8]) -> Option<&'static Encoding> {
+/// Returns `None` for binary data. Detectors such as `chardetng` recognize neither that nor UTF-16
+/// without a byte order mark.
+fn detect_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
+    let head = bytes.get(..SNIFF_BYTES).unwrap_or(bytes);
     if let Some((encoding, _)) = Encoding::for_bom(head) {
         return Some(encoding);
     }
@@ -229,8 +202,7 @@ fn detect_encoding(head: &[u8]) -> Option<&'static Encoding> {
     let is_mostly_zero = |offset| {
         head.iter().skip(offset).step_by(2).filter(|byte| **byte == 0).count() > head.len() / 4
     };
-    let controls =
-        head.iter().filter(|byte| matches!(byte, 0..=6 | 14..=26 | 28..=31 | 0xff)).count();
+    let controls = head.iter().filter(|byte| is_binary_byte(**byte)).count();
     match (is_mostly_zero(0), is_mostly_zero(1)) {
         (false, true) => Some(UTF_16LE),
         (true, false) => Some(UTF_16BE),
@@ -281,7 +253,8 @@ fn normalize(text: String, has_cr_line_ends: bool) -> String {
     plain + rest
 }
 
-/// Skips the part of an ANSI sequence that follows the escape character.
+/// Skips the part of an ANSI sequence that follows the escape character. A terminal's parser, such as
+/// `anstream`, would drop text and whole lines after a sequence that was cut off.
 fn skip_escape_sequence(text: &str) -> &str {
     if let Some(title) = text.strip_prefix(']') {
         let rest = title.trim_start_matches(|ch: char| !ch.is_control());

@@ -1,4 +1,5 @@
 use crate::{assert_warns, load, load_text, pick, read};
+use file_readers::input::{Decoder, decode_document};
 use serde_json::json;
 
 /// Each sample, and the fields that must not depend on how it was captured.
@@ -61,6 +62,76 @@ fn an_archive_is_named_instead_of_shown() {
     let result = read(load("kafka-recording/prometheus-tsdb.tar.gz"));
     assert_eq!(pick(&result, "kind input/lines"), json!(["binary", 0]));
     assert_warns(&result, "tar archive");
+}
+
+fn decode(mut bytes: &[u8]) -> String {
+    decode_document(&mut bytes).expect("no I/O").expect("small")
+}
+
+/// A ZIP archive's entries with these names, without their sizes and content.
+fn list_zip_entries(names: &[&str]) -> Vec<u8> {
+    let padding = "\0".repeat(26);
+    names.iter().flat_map(|name| format!("PK\x03\x04{padding}{name}").into_bytes()).collect()
+}
+
+#[test]
+fn workbooks_and_documents_are_not_called_archives() {
+    // Apache POI writes these parts before all others.
+    let shared = ["[Content_Types].xml", "_rels/.rels", "docProps/app.xml", "docProps/core.xml"];
+    let office = |part: &str| [list_zip_entries(&shared), list_zip_entries(&[part])].concat();
+    for (bytes, advice) in [
+        (load("inputs/report.xlsx"), "Save it as CSV"),
+        (load("inputs/report.ods"), "Save it as CSV"),
+        (load("inputs/report.xls"), "save it as CSV"),
+        (office("xl/workbook.xml"), "Save it as CSV"),
+        (load("inputs/report.odt"), "This is a document"),
+        (office("word/document.xml"), "This is a document"),
+        (office("ppt/presentation.xml"), "This is a document"),
+        ([list_zip_entries(&["lag.xlsx"]), load("inputs/report.xlsx")].concat(), "ZIP archive"),
+    ] {
+        let result = read(&bytes);
+        assert_eq!(pick(&result, "kind input/lines"), json!(["binary", 0]), "{advice}");
+        assert_warns(&result, advice);
+        assert!(!Decoder::can_read_whole(&mut bytes.as_slice()).unwrap(), "{advice}");
+    }
+}
+
+#[test]
+fn text_that_begins_like_a_signature_is_text() {
+    let like_tar = format!("{:256}mustard", "x");
+    for start in ["BM", "MZ", "#!", "<?xml", "GIF", "SQLite", "PK", "Serving %PDF-1.7", &like_tar] {
+        let text = format!("{start} one\ntwo\n");
+        assert_eq!(decode(text.as_bytes()), text);
+        assert!(Decoder::can_read_whole(&mut text.as_bytes()).unwrap(), "{start}");
+    }
+}
+
+#[test]
+fn each_encoding_is_read_when_its_first_letter_comes_late() {
+    let start = "A line in ASCII.\n".repeat(50_000);
+    let text = format!("{start}J\u{f6}rg paid 5 \u{20ac}\n");
+    let marked = format!("\u{feff}{text}");
+    let cases: [(&str, Vec<u8>); 4] = [
+        ("UTF-8", text.clone().into_bytes()),
+        ("windows-1252", [start.as_bytes(), b"J\xf6rg paid 5 \x80\n"].concat()),
+        ("UTF-16LE", marked.encode_utf16().flat_map(u16::to_le_bytes).collect()),
+        ("UTF-16BE", text.encode_utf16().flat_map(u16::to_be_bytes).collect()),
+    ];
+    for (encoding, bytes) in cases {
+        assert!(decode(&bytes) == text, "{encoding}");
+        assert_eq!(pick(&read(bytes), "input/encoding input/lines"), json!([encoding, 50_001]));
+    }
+}
+
+#[test]
+fn writers_with_different_encodings_can_share_a_log() {
+    assert_eq!(decode(b"J\xc3\xb6rg\nJ\xf6rg\n"), "J\u{f6}rg\nJ\u{f6}rg\n");
+}
+
+#[test]
+fn a_broken_escape_sequence_hides_no_text_and_no_line() {
+    let text = "one\x1b]0;title\ntwo \x1bPassword\nthree \x1bsecret\n35=D\x0149=A\n";
+    assert_eq!(decode(text.as_bytes()), "one\ntwo Password\nthree secret\n35=D\x0149=A\n");
 }
 
 #[test]

@@ -24,7 +24,6 @@ const FORMAT_NAME: &str = "inquest backup";
 const FORMAT_VERSION: u32 = 1;
 const MAX_FORMAT_BYTES: u64 = 64;
 
-const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 const TAR_BLOCK_BYTES: usize = 512;
 const MAX_PADDING_BYTES: u64 = 1024 * 1024;
 
@@ -112,7 +111,7 @@ fn build_header(size: u64) -> Header {
 /// Unpacks an archive, which may be gzipped, into an empty folder.
 pub(super) fn unpack(file: &Path, folder: &Path) -> Result<(), TransferError> {
     let mut file = BufReader::new(File::open(file)?);
-    let is_gzip = file.fill_buf()?.starts_with(&GZIP_MAGIC);
+    let is_gzip = infer::archive::is_gz(file.fill_buf()?);
     let reader: Box<dyn Read> =
         if is_gzip { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) };
     let mut archive = Archive::new(reader);
