@@ -120,7 +120,7 @@ test("a team works through MCP, each agent with its own connection, and can be s
   for (const label of ["prometheus", "second"]) {
     const steps = ["started", "query run E-\\d", "answered Q-\\d", "finished$"].map((step) => `^${label}: ${step}`);
     assert.match(output, new RegExp(steps.join("[^]*"), "m"));
-    assert.ok(output.includes(`${label} | red \ufffd[2J\ufffdCoordinator: finished inq_…\n`), output);
+    assert.ok(output.includes(`${label} | red \ufffdCoordinator: finished inq_…\n`), output);
     assert.ok(output.includes(`${label} | a warning\n`));
   }
   assert.match(output, /^Coordinator: question Q-1: Are the targets up\?$/m);

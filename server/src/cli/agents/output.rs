@@ -77,16 +77,15 @@ impl Output {
     }
 }
 
-/// Makes untrusted text safe for a terminal or a log: drops colours, hides tokens, and replaces the
-/// characters that move the cursor, reorder text or begin a line without a label.
+/// Makes untrusted text safe for a terminal or a log: drops escape sequences, hides tokens, and
+/// replaces the characters that move the cursor, reorder text or begin a line without a label.
 pub(super) fn neutralize(text: &str) -> String {
-    #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests")]
-    static COLOUR: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\x1b\[[0-9;]*m").unwrap());
     #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests")]
     static TOKEN: LazyLock<Regex> = LazyLock::new(|| Regex::new("inq_[A-Za-z0-9_-]{16,}").unwrap());
     let is_unsafe = |character: char| {
         character.is_control() && character != '\t'
             || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
-    TOKEN.replace_all(&COLOUR.replace_all(text, ""), "inq_…").replace(is_unsafe, "\u{fffd}")
+    let plain = anstream::adapter::strip_str(text).to_string();
+    TOKEN.replace_all(&plain, "inq_…").replace(is_unsafe, "\u{fffd}")
 }
