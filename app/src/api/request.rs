@@ -6,14 +6,12 @@ use axum::http::request::Parts;
 use cookie::time::Duration;
 use cookie::{Cookie, CookieBuilder};
 use evidence::display::capitalize;
-use evidence::import::timeline::{PastedEntry, parse_paste};
-use evidence::time::{Micros, TimeContext, Window, parse_timestamp, read_zone};
+use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug, StreamKey};
 use ledger::model::command::{CommandResult, Expectation, NewRefuter, NewTimelineEntry};
-use ledger::model::event::{Direction, Observed, Occurred, Precision, Provenance};
+use ledger::model::event::{Direction, Observed, Occurred, Precision};
 use ledger::model::refusal::{Refusal, RefusalKind};
-use ledger::model::state::State;
-use ledger::text::{citations, quote_unknown_ids};
+use ledger::text::citations;
 use leptos::prelude::*;
 use service_types::error::ApiError;
 use services::Services;
@@ -109,34 +107,28 @@ pub(crate) fn parse_due_time(
 }
 
 /// Parses a timeline entry form. An empty `at` means now; an `until` of `open` means ongoing.
+/// A time without a date takes the day nearest to the `old` one that it corrects.
 pub(crate) fn parse_timeline_entry(
     at: &str,
     until: &str,
     precision: Precision,
+    old: Option<Occurred>,
     text: String,
     evidence: &str,
     times: &TimeContext,
 ) -> Result<NewTimelineEntry, ApiError> {
     let open = until.trim().eq_ignore_ascii_case("open");
+    let times = &times.clone().near(old.map(|old| old.at));
     let at = parse_event_time("at", at, times)?.unwrap_or(times.now());
     let has_end = !open && !until.trim().is_empty();
-    let until = has_end.then(|| times.parse_end("until", until, at)).transpose()?;
+    let old_end = old.and_then(|old| old.until);
+    let until =
+        has_end.then(|| times.parse_corrected_end("until", until, at, old_end)).transpose()?;
     let occurred = Occurred { at, until, open, precision };
     Ok(NewTimelineEntry {
         evidence: parse_evidence_lines(evidence)?,
         ..NewTimelineEntry::at(occurred, text)
     })
-}
-
-/// Completes the corrected start and end of a timeline entry with the recorded dates, if omitted.
-pub(crate) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
-    // For an entry shorter than a day, the end is resolved from the start and may cross midnight.
-    let ended = recorded.until.filter(|until| *until >= recorded.at.plus_secs(86_400));
-    let times = time_context(recorded.at);
-    (
-        times.add_date(recorded.at, at),
-        ended.map_or_else(|| until.to_owned(), |ended| times.add_date(ended, until)),
-    )
 }
 
 /// Parses an optional window. An empty `to` means now.
@@ -293,56 +285,6 @@ pub(super) fn stream_name(source: &str) -> String {
     capitalize(&source.replace(['-', '_'], " "))
 }
 
-/// Parses `HH:MM text` lines into timeline entries and returns them with the name of the zone used.
-/// `day` is the default date of the first line. IDs unknown to this incident stay plain text. One
-/// invalid line rejects the whole paste.
-/// Also returns what it says about skipped lines.
-pub(super) fn parse_pasted_entries(
-    text: &str,
-    day: &str,
-    zone: &str,
-    state: &State,
-) -> Result<(Vec<NewTimelineEntry>, String, Vec<String>), ApiError> {
-    let first =
-        non_blank(day.to_owned()).map(|day| day.trim().parse()).transpose().map_err(|_| {
-            invalid(
-                "read the day of the first line",
-                &format!("\"{}\" is not a date; write 2026-09-10", day.trim()),
-            )
-        })?;
-    let why = format!(
-        "\"{}\" is not a time zone; write +02:00 or Europe/Berlin, or leave it empty for UTC",
-        zone.trim()
-    );
-    let backend = use_backend()?;
-    let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0))
-        .unwrap_or_else(|_| backend.incidents.now());
-    let clock = read_zone(zone, |name| backend.incidents.find_zone(name, around))
-        .ok_or_else(|| invalid("read the zone of the lines", &why))?;
-    let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
-    let read = parse_paste(text, first, &clock, backend.incidents.now()).map_err(|bad| {
-        let lines: Vec<String> =
-            bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
-        let more =
-            if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
-        invalid("read the lines", &format!("{}{more}", lines.join("; ")))
-    })?;
-    let entry = |(read, who): (PastedEntry, String)| {
-        let precision = match (read.about, read.seconds) {
-            (true, _) => Precision::About,
-            (false, true) => Precision::Second,
-            (false, false) => Precision::Minute,
-        };
-        let occurred = Occurred { at: read.at, until: read.until, open: false, precision };
-        let zone = if read.zoned { String::new() } else { zone.clone() };
-        NewTimelineEntry {
-            told: Provenance { who, zone, ..Provenance::default() },
-            ..NewTimelineEntry::at(occurred, quote_unknown_ids(&read.text, |id| state.has(id)))
-        }
-    };
-    Ok((read.entries.into_iter().map(entry).collect(), clock.name, read.skipped.describe("line")))
-}
-
 pub(crate) fn invalid(what: &str, why: &str) -> ApiError {
     let hint = "Correct it and send again; nothing was written.".to_owned();
     ApiError::Refused {
@@ -398,22 +340,7 @@ pub(super) fn redirect_locally(next: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_corrected_time_keeps_the_recorded_date() {
-        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
-        let times = TimeContext::new(at("2026-12-17T12:00:00Z"));
-        let recorded = Occurred {
-            until: Some(at("2026-09-12T15:49:00Z")),
-            ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute)
-        };
-        let (from, to) = add_recorded_dates(recorded, "18:25", "15:55");
-        assert_eq!(parse_event_time("at", &from, &times), Ok(Some(at("2026-09-10T18:25:00Z"))));
-        assert_eq!(parse_event_time("at", &to, &times), Ok(Some(at("2026-09-12T15:55:00Z"))));
-        // At 18:20 UTC it is the next day there.
-        let (from, _) = add_recorded_dates(recorded, "03:25 +09:00", "");
-        assert_eq!(parse_event_time("at", &from, &times), Ok(Some(at("2026-09-10T18:25:00Z"))));
-    }
+    use evidence::time::parse_timestamp;
 
     #[test]
     fn a_small_clock_skew_is_clamped_to_now() {
