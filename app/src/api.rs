@@ -18,6 +18,8 @@ pub mod charts;
 pub(crate) mod check_defaults;
 pub mod codec;
 pub mod consumer_groups;
+#[cfg(feature = "ssr")]
+mod corrected_time;
 pub(crate) mod credentials;
 pub(crate) mod detected_changes;
 pub mod document;
@@ -32,6 +34,7 @@ pub(crate) mod kafka_readings;
 pub mod leadership;
 pub(crate) mod numbers;
 pub mod overview;
+pub mod paste;
 pub mod people;
 pub mod playbooks;
 pub mod post_mortem;
@@ -61,6 +64,10 @@ pub(crate) mod tools;
 pub mod traps;
 pub mod upload;
 pub mod write;
+
+/// Forms and pastes above this are refused; files come by the upload route, which has its own
+/// limit.
+pub const FORM_BYTES: usize = 2 * 1024 * 1024;
 
 /// Loads an incident for the user of the current request.
 #[cfg(feature = "ssr")]

@@ -13,6 +13,8 @@ pub(crate) mod overview;
 #[cfg(feature = "ssr")]
 pub(crate) mod past_alerts;
 #[cfg(feature = "ssr")]
+pub(crate) mod paste;
+#[cfg(feature = "ssr")]
 pub(crate) mod report_editor;
 pub(crate) mod report_screen;
 #[cfg(feature = "ssr")]

@@ -8,6 +8,7 @@ import { after, test } from "node:test";
 import { URL } from "node:url";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
+import { pasteEntries as pasteRows, readPasteRows } from "../support/forms.mjs";
 import { openCase } from "./proof.mjs";
 
 const stream = "prometheus";
@@ -24,8 +25,9 @@ async function start() {
   return {
     call,
     send,
+    listEntries: async () => Object.values((await (await server.ada.get(`/i/${slug}/state`)).json()).state.moments),
     addEvidence: paste,
-    pasteEntries: (text, fields) => send("add-moments", { text, ...fields }),
+    pasteEntries: (text, fields) => pasteRows(send, { text, ...fields }),
     write: (section, text) => send("edit-report", { edit: JSON.stringify({ write: { section, text } }) }),
     read: async (ending) => (await server.ada.get(`/i/${slug}/post-mortem.${ending}`)).text(),
   };
@@ -66,11 +68,45 @@ test("imported entries that do not fit are counted, and written ones take none o
   assert.match(report, /8 more entries are on record/);
 });
 
-test("a line with an unknown time is skipped, and the confirmation names it", async () => {
+test("a line with an unknown time is skipped, and the confirmation counts it", async () => {
   const { pasteEntries, read } = await start();
   const { hint } = await pasteEntries(load("timeline-unknown-time.md"));
-  assert.match(hint, /Skipped 1 line with an unknown time \(line 2\)/);
+  assert.match(hint, /Skipped 1 line\./);
   assert.match(await read("md"), /The sorter stopped.*\n.*The sorter ran again/);
+});
+
+test("a line that the ledger would refuse is unticked, and does not hold up the others", async () => {
+  const { pasteEntries, listEntries } = await start();
+  const { hint } = await pasteEntries(`2026-09-10 13:00 First\n13:05 ${"long ".repeat(500)}\n25:00 Mistyped\n13:10 Second\n2199-01-01 10:00 Future`);
+  assert.match(hint, /Added 2 entries.*Skipped 3 lines/);
+  assert.deepEqual((await listEntries()).map(({ text }) => text).slice(-2), ["First", "Second"]);
+});
+
+test("a paste of 500 long entries fits into its form, and keeps its order", async () => {
+  const { pasteEntries, listEntries } = await start();
+  const texts = Array.from({ length: 500 }, (_, index) => `Entry ${index} ${"of the sorter, ".repeat(130)}ends`);
+  const { ids } = await pasteEntries(texts.map((text) => `2026-09-10 13:00 ${text}`).join("\n"));
+  const stored = new Map((await listEntries()).map(({ id, text }) => [id, text]));
+  assert.deepEqual(ids.map((id) => stored.get(id)), texts);
+});
+
+test("a text whose rows would not fit into a form is refused before anybody corrects them", async () => {
+  const { send } = await start();
+  await assert.rejects(send("paste-entries", { text: "2026-09-10 13:00 It stopped\n".repeat(8000) }), /paste it in parts/);
+});
+
+test("a row keeps the zone, the end and the precision of its line", async () => {
+  const { send, pasteEntries, listEntries } = await start();
+  const fields = { clock: "Europe/Berlin", day: "2026-09-10" };
+  const text = "about 23:50-00:10 Slow\n22:20:05 UTC Stopped";
+  const rows = readPasteRows((await send("paste-entries", { text, ...fields })).review);
+  assert.deepEqual([rows["rows[0][time]"], rows["rows[1][time]"]], ["about 10 Sep 2026 23:50 to 00:10", "10 Sep 2026 22:20:05 UTC"]);
+  await pasteEntries(text, fields);
+  const at = (clock) => Date.parse(`2026-09-10T${clock}Z`) * 1000;
+  assert.deepEqual((await listEntries()).slice(-2).map(({ occurred, told }) => [occurred, told?.zone]), [
+    [{ at: at("21:50"), until: at("22:10"), precision: "about" }, "Europe/Berlin"],
+    [{ at: at("22:20:05"), until: null, precision: "second" }, undefined],
+  ]);
 });
 
 test("a section joins wrapped lines and breaks the lines of a cell, also beside a citation", async () => {

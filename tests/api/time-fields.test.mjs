@@ -67,6 +67,39 @@ for (const [door, fields, forms] of [["page", PAGE_FIELDS, [...FORMS, local]], [
   }
 }
 
+const OLD = "2026-09-07 23:57";
+const STEP = { "steps[0][position]": "1", "steps[0][role]": "cause", "steps[0][text]": text };
+/** Each records `OLD` with `send`, and then corrects it to `at`. */
+const CORRECTIONS = {
+  "an entry": async (send, at) => send("save-entry", { entry: (await send("save-entry", { text, at: OLD })).ids[0], text, at }),
+  "the end of an entry": async (send, until) => {
+    const fields = { text, at: "2026-09-05 10:00" };
+    return send("save-entry", { ...fields, entry: (await send("save-entry", { ...fields, until: OLD })).ids[0], until });
+  },
+  "a milestone": (send, at) => send("save-entry", { text, milestone: "detected", shown: Date.parse(`${OLD}Z`) * 1000, at }),
+  "an action": async (send, at) => send("correct-action", { action: (await send("record-action", { text, at: OLD })).ids[0], at }),
+  "the impact": (send, at) => send("set-impact", { "impact[shown_began]": "7 Sep 2026 23:57:00", "impact[began]": at }),
+  "the incident": async (send, onset) => {
+    await send("edit-incident", { title: "Corrected", onset: OLD });
+    return send("edit-incident", { title: "Corrected", onset });
+  },
+  "a step": async (send, at) => {
+    const [hypothesis] = (await send("note-hunch", { text })).ids;
+    await send("write-steps", { hypothesis, ...STEP, "steps[0][at]": OLD });
+    return send("write-steps", { hypothesis, ...STEP, "steps[0][at]": at });
+  },
+};
+
+for (const [name, correct] of Object.entries(CORRECTIONS)) {
+  test(`the corrected time of ${name} takes the nearest day, and is confirmed in full`, async () => {
+    const slug = await server.ada.send("start-incident", { title: "Corrected", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+    const { hint } = await correct((endpoint, fields) => page(endpoint, { ...fields, slug }), "00:02");
+    assert.match(hint, /was set to 8 Sep 2026 00:02:00 UTC \(8 Sep 2026 09:02:00 \+09:00\)\./);
+    const state = await (await server.ada.get(`/i/${slug}/state`)).text();
+    assert.ok(state.includes(`${Date.parse("2026-09-08T00:02Z")}000`));
+  });
+}
+
 test("a time of day is on the day of a past incident, in every field", async () => {
   const day = iso(start - 3 * 24 * 60 * MINUTE).slice(0, 10);
   await PAGE_FIELDS.onset(`${day} 08:00`);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { desk, post, until } from "./desk.mjs";
-import { confirmRedaction, createJoinLink } from "../support/forms.mjs";
+import { confirmRedaction, createJoinLink, pasteEntries } from "../support/forms.mjs";
 import { inquest, openIncident, upload } from "../support/operator.mjs";
 import { addOutsiders, describeResponse } from "../support/outsiders.mjs";
 import { sample, startRoom, startSource } from "./stub.mjs";
@@ -91,7 +91,7 @@ test("a private incident changes no list, count, search result or admin page of 
   await server.ada.run(slug, { stream: "metrics", language: "promql", text: "zebra", from: "", to: "", step: "" });
   // More matches than a search reads from the index.
   for (let batch = 0; batch < 5; batch++) {
-    await send("add-moments", { day: "2026-09-10", text: Array.from({ length: 90 }, (_, index) => `13:05 Zebra payroll ${batch}-${index}`).join("\n") });
+    await pasteEntries(send, { day: "2026-09-10", text: Array.from({ length: 90 }, (_, index) => `13:05 Zebra payroll ${batch}-${index}`).join("\n") });
   }
   await send("set-role", { member: ids.Ben, role: "reader" });
   const { info } = await send("connect-agent", { name: "Zebra agent", role: "reader", hours: "1", query_budget: "1" });

@@ -42,6 +42,27 @@ export async function confirmRedaction(send, fields) {
   }
 }
 
+const ENTITIES = { "&lt;": "<", "&gt;": ">", "&quot;": '"', "&amp;": "&" };
+
+/**
+ * The fields that the form of a paste's rows sends if nobody changes it.
+ * @param {string} markup
+ * @returns {Record<string, string>}
+ */
+export function readPasteRows(markup) {
+  const inputs = [...markup.matchAll(/<input [^>]*?name="([^"]+)" value="([^"]*)"[^>]*>/g)].filter(([tag]) => !tag.includes('type="checkbox"') || tag.includes(" checked"));
+  const texts = markup.matchAll(/<textarea [^>]*?name="([^"]+)"[^>]*>([^<]*)/g);
+  return Object.fromEntries([...inputs, ...texts].map(([, name, value]) => [name, value.replace(/&\w+;/g, (entity) => ENTITIES[entity])]));
+}
+
+/** Pastes a text into the timeline, and adds its rows as the preview shows them. */
+export async function pasteEntries(send, fields) {
+  const { review } = await send("paste-entries", fields);
+  const { added } = await send("paste-entries", { ...fields, text: "", ...readPasteRows(review) });
+  assert.ok(added, "a row was held back");
+  return added;
+}
+
 /** Starts solo mode on the page "What changed". Its scan is refused for the baseline, so no query is sent. */
 export const startSolo = (person, slug) => assert.rejects(person.send("find-changes", { slug, how: "solo", baseline: "none" }), /Solo mode has started/);
 

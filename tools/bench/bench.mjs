@@ -13,6 +13,7 @@ import { fileURLToPath } from "node:url";
 import { signIn } from "../../tests/browser/desk.mjs";
 import { hydrated } from "../../tests/browser/demo.mjs";
 import { findChromium, launchBrowser, openPage } from "../../tests/browser/support.mjs";
+import { pasteEntries } from "../../tests/support/forms.mjs";
 import { findFreePort } from "../../tests/support/ports.mjs";
 import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
@@ -169,7 +170,7 @@ for (let day = 1; day <= 10; day += 1) {
   // One every two minutes and 48 seconds: 500 a day.
   const clock = (n) => new Date(n * 168_000).toISOString().slice(11, 19);
   const text = Array.from({ length: 500 }, (_, n) => `${clock(n)} Broker ${"ABCDEFGHIJ"[n % 10]} says ${n}`).join("\n");
-  await ada.send("add-moments", { slug: many, day: `2026-09-${String(day).padStart(2, "0")}`, zone: "", text });
+  await pasteEntries(ada.send, { slug: many, day: `2026-09-${String(day).padStart(2, "0")}`, zone: "", text });
 }
 const timeline = `${server.captured}/i/${many}/timeline?lanes=broker`;
 const paints = { timeline: [], empty: [] };

@@ -8,6 +8,7 @@ import process from "node:process";
 import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { startDemo } from "../../tests/browser/demo.mjs";
+import { pasteEntries } from "../../tests/support/forms.mjs";
 import {
   MAX_FILE_BYTES, buildFile, download, listDownloads, measureOpeningData, openIncident, readPeakMemory, recordFindings, runConcurrently,
   runQueries, startQueryRoom, upload,
@@ -59,7 +60,7 @@ async function measureMemory(server, report) {
 async function populate(server, incidents) {
   const text = Array.from({ length: 400 }, (_, minute) => `${new Date(minute * 60_000).toISOString().slice(11, 16)} Entry ${minute}`).join("\n");
   for (let number = 1; number <= incidents; number += 1) {
-    await server.ada.send("add-moments", { slug: await openIncident(server, `Outage ${number}`), day: "2026-09-01", zone: "", text });
+    await pasteEntries(server.ada.send, { slug: await openIncident(server, `Outage ${number}`), day: "2026-09-01", zone: "", text });
   }
   await upload(server, "readings", "high");
   await recordFindings(server, 1, 10 * incidents);

@@ -13,6 +13,8 @@ use server_fn::codec::GetUrl;
 use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
+use super::corrected_time::confirm_time;
+#[cfg(feature = "ssr")]
 use super::request::{
     execute, incident_times, invalid, non_blank, parse_direction, parse_event_time, parse_id,
     request_context,
@@ -39,13 +41,16 @@ pub async fn correct_action(
     at: String,
 ) -> Result<CommandResult, ApiError> {
     let missing_time = || invalid("correct the time", "no time was given");
-    let at =
-        parse_event_time("at", &at, &incident_times(&slug).await?)?.ok_or_else(missing_time)?;
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let old = state.actions.get(&action).and_then(|action| Some(action.done.as_ref()?.at));
+    let times = incident_times(&slug).await?.near(old);
+    let at = parse_event_time("at", &at, &times)?.ok_or_else(missing_time)?;
     let (backend, session) = request_context().await?;
     let command = Command::Action(ActionCommand::Correct { action, at });
     let mut saved = execute(slug.clone(), command_id.clone(), command).await?;
     let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
     steps.update_neighbours(action, at, &mut saved).await;
+    confirm_time(&mut saved, "The time", old, Some(at));
     Ok(saved)
 }
 

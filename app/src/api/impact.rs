@@ -8,8 +8,9 @@ use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
 use {
+    super::corrected_time::confirm_time,
     super::request::{execute, incident_times, parse_event_time},
-    evidence::time::TimeContext,
+    evidence::time::{Micros, TimeContext},
     ledger::model::command::{Command, IncidentCommand, ResolutionCommand},
 };
 
@@ -25,15 +26,42 @@ pub struct ImpactTimes {
 
 #[cfg(feature = "ssr")]
 impl ImpactTimes {
-    /// `None` if neither time was changed. An untouched field is not saved, so an estimate stays one.
-    pub(super) fn to_command(&self, times: &TimeContext) -> Result<Option<Command>, ApiError> {
+    /// An untouched field is not saved, so an estimate stays one.
+    pub(super) fn read(&self, times: &TimeContext) -> Result<ImpactCorrection, ApiError> {
         let read = |label: &'static str, typed: &str, shown: &str| {
-            if typed.trim() == shown { Ok(None) } else { parse_event_time(label, typed, times) }
+            if typed.trim() == shown {
+                return Ok(None);
+            }
+            parse_event_time(label, typed, &times.clone().near(times.parse(label, shown).ok()))
         };
-        let began = read("Impact began", &self.began, &self.shown_began)?;
-        let ended = read("Impact ended", &self.ended, &self.shown_ended)?;
-        let command = IncidentCommand::Resolution(ResolutionCommand::SetImpact { began, ended });
-        Ok(began.or(ended).map(|_| Command::Incident(command)))
+        Ok(ImpactCorrection {
+            began: read("Impact began", &self.began, &self.shown_began)?,
+            ended: read("Impact ended", &self.ended, &self.shown_ended)?,
+        })
+    }
+}
+
+/// The times that were changed.
+#[cfg(feature = "ssr")]
+pub(super) struct ImpactCorrection {
+    began: Option<Micros>,
+    ended: Option<Micros>,
+}
+
+#[cfg(feature = "ssr")]
+impl ImpactCorrection {
+    pub(super) fn is_empty(&self) -> bool {
+        self.began.or(self.ended).is_none()
+    }
+
+    pub(super) fn to_command(&self) -> Command {
+        let command = ResolutionCommand::SetImpact { began: self.began, ended: self.ended };
+        Command::Incident(IncidentCommand::Resolution(command))
+    }
+
+    pub(super) fn confirm(&self, saved: &mut CommandResult) {
+        confirm_time(saved, "The start of the impact", None, self.began);
+        confirm_time(saved, "The end of the impact", None, self.ended);
     }
 }
 
@@ -43,8 +71,8 @@ pub async fn set_impact(
     command_id: CommandId,
     #[server(default)] impact: ImpactTimes,
 ) -> Result<CommandResult, ApiError> {
-    let unchanged = ResolutionCommand::SetImpact { began: None, ended: None };
-    let command = impact.to_command(&incident_times(&slug).await?)?;
-    let command = command.unwrap_or(Command::Incident(IncidentCommand::Resolution(unchanged)));
-    execute(slug, command_id, command).await
+    let correction = impact.read(&incident_times(&slug).await?)?;
+    let mut saved = execute(slug, command_id, correction.to_command()).await?;
+    correction.confirm(&mut saved);
+    Ok(saved)
 }

@@ -6,6 +6,8 @@ use leptos::prelude::*;
 use service_types::error::ApiError;
 
 #[cfg(feature = "ssr")]
+use crate::api::corrected_time::confirm_time;
+#[cfg(feature = "ssr")]
 use crate::api::request::{execute, incident_times, parse_event_time};
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, EvidenceCommand, IncidentCommand, ItemCommand, NoteCommand};
@@ -22,13 +24,12 @@ pub async fn edit_incident(
     #[server(default)] description: String,
     #[server(default)] call_link: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time("onset", &onset, &incident_times(&slug).await?)?;
-    execute(
-        slug,
-        command_id,
-        Command::Incident(IncidentCommand::Edit { title, onset, description, call_link }),
-    )
-    .await
+    let old = super::load_snapshot(&slug, None).await?.frame.header.onset;
+    let onset = parse_event_time("onset", &onset, &incident_times(&slug).await?.near(old))?;
+    let command = IncidentCommand::Edit { title, onset, description, call_link };
+    let mut saved = execute(slug, command_id, Command::Incident(command)).await?;
+    confirm_time(&mut saved, "The start of the impact", old, onset);
+    Ok(saved)
 }
 
 /// Shows or hides the Kafka pages for all members.

@@ -74,7 +74,8 @@ pub async fn resolve_with_fixes(
     let mut first = ending.list_cause_commands(&state)?;
     first.extend(new_fix.as_ref().map(commands::NewFix::to_command));
     let mut last: Vec<_> = ending.write_impact(&state).into_iter().collect();
-    last.extend(impact.to_command(&times)?);
+    let correction = impact.read(&times)?;
+    last.extend((!correction.is_empty()).then(|| correction.to_command()));
     let summary = ending.complete_summary(&state, summary);
     last.push(Command::Incident(IncidentCommand::Resolve { summary, at }));
     last.extend(answers.reword_fixes(&state));
@@ -84,7 +85,8 @@ pub async fn resolve_with_fixes(
         Some(id) => add_trigger(first, into_batch, &slug, id, None, &trigger).await?,
         None => into_batch(first),
     };
-    let saved = commands::save(&slug, &command_id, &state, batch, new_fix).await?;
+    let mut saved = commands::save(&slug, &command_id, &state, batch, new_fix).await?;
+    correction.confirm(&mut saved);
     if ending.opens_report {
         redirect_locally(&format!("/i/{slug}/post-mortem"));
     }

@@ -12,13 +12,15 @@ use service_types::error::ApiError;
 use views::steps::StepsView;
 
 #[cfg(feature = "ssr")]
+use super::corrected_time::confirm_time;
+#[cfg(feature = "ssr")]
 use super::request::{execute, incident_times, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::rules::steps::Step;
 #[cfg(feature = "ssr")]
-use ledger::rules::steps::rows::main_hypothesis;
+use ledger::rules::steps::rows::{draft_steps, main_hypothesis};
 #[cfg(feature = "ssr")]
 use service_types::charts::ProofSize;
 #[cfg(feature = "ssr")]
@@ -69,12 +71,22 @@ pub async fn write_steps(
     // A step that was moved to an occupied position takes it, whichever way it moved.
     forms.sort_by_key(|(form, row)| (form.position, form.position.cmp(row)));
     let times = incident_times(&slug).await?;
-    let trigger_times = times.clone().near_onset();
-    let mut steps = Vec::new();
-    for (StepForm { role, at, text, finding, inferred, .. }, _) in forms {
-        let times = if role == StepRole::Trigger { &trigger_times } else { &times };
-        let at = times.parse_optional("at", &at)?;
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let shown = state.hypotheses.get(&hypothesis).map(|found| draft_steps(&state, found));
+    let shown = shown.unwrap_or_default();
+    let (mut steps, mut old_times) = (Vec::new(), Vec::new());
+    for (StepForm { role, at, text, finding, inferred, .. }, row) in forms {
+        let old = shown.get(row - 1).and_then(|step| step.at);
+        let times =
+            if role == StepRole::Trigger { times.clone().near_onset() } else { times.clone() };
+        let at = times.near(old).parse_optional("at", &at)?;
         steps.push(Step::new(role, at, parse_id(&finding)?, &text).inferred(inferred));
+        old_times.push(old);
     }
-    execute(slug, command_id, Command::write_steps(hypothesis, &steps)).await
+    let mut saved = execute(slug, command_id, Command::write_steps(hypothesis, &steps)).await?;
+    for (index, (step, old)) in steps.iter().zip(old_times).enumerate() {
+        let subject = format!("The time of step {}", index + 1);
+        confirm_time(&mut saved, &subject, old, old.and(step.at));
+    }
+    Ok(saved)
 }

@@ -18,10 +18,9 @@ use views::timeline::TimelineParams;
 use views::timeline_list::TimelineView;
 
 #[cfg(feature = "ssr")]
-use super::request::{
-    add_recorded_dates, execute, incident_times, non_blank, parse_evidence_lines,
-    parse_pasted_entries, parse_timeline_entry, request_context,
-};
+use super::corrected_time::confirm_time;
+#[cfg(feature = "ssr")]
+use super::request::{execute, incident_times, non_blank, parse_timeline_entry, request_context};
 #[cfg(feature = "ssr")]
 use ledger::id::AnyId;
 #[cfg(feature = "ssr")]
@@ -42,47 +41,6 @@ pub async fn name_milestone(
     milestone: Milestone,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Timeline(TimelineCommand::Name { milestone, moment })).await
-}
-
-/// Adds `HH:MM text` lines atomically. The time zone is `clock` if given, then `zone`, then UTC.
-#[server(prefix = "/rpc", endpoint = "add-moments")]
-pub async fn add_moments(
-    slug: Slug,
-    command_id: CommandId,
-    text: String,
-    #[server(default)] day: String,
-    #[server(default)] zone: String,
-    #[server(default)] clock: String,
-    #[server(default)] stream: String,
-    #[server(default)] evidence: String,
-    #[server(default)] kind: TimelineEntryKind,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.incidents.load_snapshot(&session, &slug, None).await?;
-    let (stream, evidence) = (non_blank(stream).map(StreamKey), parse_evidence_lines(&evidence)?);
-    let (entries, zone, skipped) =
-        parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
-    let entries = entries.into_iter().map(|entry| NewTimelineEntry {
-        stream: stream.clone(),
-        evidence: evidence.clone(),
-        kind,
-        ..entry
-    });
-    let entries: Vec<NewTimelineEntry> = entries.collect();
-    let read_as =
-        if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
-    let added = format!("{}{read_as}.", NewTimelineEntry::format_confirmation(&entries));
-    let summary = [vec![added], skipped].concat().join(" ");
-    let result = backend
-        .writes
-        .execute_command(
-            &session,
-            &slug,
-            command_id,
-            Command::Timeline(TimelineCommand::Add { moments: entries }),
-        )
-        .await?;
-    Ok(CommandResult { hint: Some(summary), ..result })
 }
 
 /// Lists the timestamped entries of a piece of evidence that contain `words`.
@@ -171,7 +129,8 @@ pub async fn read_timeline_view(
     Ok(Page { frame: snapshot.frame, view })
 }
 
-/// Adds an entry, or corrects `entry`, together with its type and short title.
+/// Adds an entry, or corrects `entry`, together with its type and short title. `shown` is the
+/// estimate of a milestone that a new entry corrects.
 #[server(prefix = "/rpc", endpoint = "save-entry")]
 pub async fn save_entry(
     slug: Slug,
@@ -181,6 +140,7 @@ pub async fn save_entry(
     #[server(default)] title: String,
     #[server(default)] at: String,
     #[server(default)] until: String,
+    #[server(default)] shown: Option<Micros>,
     #[server(default)] precision: Option<Precision>,
     #[server(default)] entry_type: Option<EntryType>,
     #[server(default)] milestone: Option<Milestone>,
@@ -189,12 +149,12 @@ pub async fn save_entry(
 ) -> Result<CommandResult, ApiError> {
     let state = super::load_snapshot(&slug, None).await?.state;
     let existing = entry.and_then(|id| state.moments.get(&id));
-    let (at, until) = match existing {
-        Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
-        None => (at, until),
-    };
-    let (precision, times) = (precision.unwrap_or(Precision::Minute), incident_times(&slug).await?);
-    let parsed = parse_timeline_entry(&at, &until, precision, text, &evidence, &times)?;
+    let precision = precision.unwrap_or(Precision::Minute);
+    let old = existing.map(|existing| existing.occurred);
+    let old = old.or(shown.map(|at| Occurred::point(at, precision)));
+    let times = incident_times(&slug).await?;
+    let parsed = parse_timeline_entry(&at, &until, precision, old, text, &evidence, &times)?;
+    let new = parsed.occurred;
     let timeline_entry = NewTimelineEntry {
         occurred: existing.map_or(parsed.occurred, |existing| {
             keep_exact_times(parsed.occurred, existing.occurred)
@@ -223,7 +183,12 @@ pub async fn save_entry(
             Command::Item(ItemCommand::SetTitle { item, title: title.clone() }),
         ]
     });
-    execute(slug, command_id, batch).await
+    let mut saved = execute(slug, command_id, batch).await?;
+    if let Some(old) = old {
+        confirm_time(&mut saved, "The time", Some(old.at), Some(new.at));
+        confirm_time(&mut saved, "The end", old.until, new.until);
+    }
+    Ok(saved)
 }
 
 /// The form shows whole seconds, so an untouched field must not count as a correction.

@@ -145,3 +145,27 @@ pub struct ListedAlertToken {
     /// Whether the last notification was accepted.
     pub(crate) is_delivering: bool,
 }
+
+/// An entry or a skipped line of a paste, as the fields of the form in which a person checks it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PasteRow {
+    /// Where it begins in the pasted text, from 1.
+    pub(crate) line: usize,
+    pub(crate) add: bool,
+    pub(crate) time: String,
+    /// The time as it was last read, or that of a neighbour. It dates a time that has no date.
+    pub(crate) near: Option<Micros>,
+    pub(crate) author: String,
+    pub(crate) text: String,
+    /// Why the row was skipped or held back, as a clause. Empty if nothing is wrong.
+    pub(crate) note: String,
+}
+
+#[cfg(feature = "ssr")]
+impl PasteRow {
+    /// Whether the row keeps the paste from being saved.
+    pub(crate) fn needs_attention(&self) -> bool {
+        self.add && !self.note.is_empty()
+    }
+}

@@ -1,7 +1,7 @@
 //! Forms that run a command. They work before hydration, and afterwards submit without leaving the
 //! page.
 
-use super::dom::{close_dialog, hand_over, keep_typed, lock_texts};
+use super::dom::{close_dialog, discard_saved, hand_over, keep_typed, lock_texts};
 use super::draft::scope_to_account;
 use super::error::FormError;
 use super::field::hidden;
@@ -50,6 +50,8 @@ pub enum FormOutcome {
     Hint(String),
     /// The form displays the response itself, so its dialog stays open.
     Itself,
+    /// Nothing was saved yet, so the form also keeps its input.
+    Unfinished,
 }
 
 /// The response of a server function that a [`CommandForm`] can call.
@@ -96,33 +98,42 @@ pub fn CommandForm<Out>(
     /// Suppresses the confirmation toast, because the result appears beside the form.
     #[prop(optional)]
     answers_here: bool,
+    /// The [key](name_draft) of a draft that outlives the form, and goes to those that replace it.
+    #[prop(optional_no_strip)]
+    shared_draft: Option<String>,
     children: Children,
 ) -> impl IntoView
 where
     Out: FormResponse + DeserializeOwned + Clone + Send + Sync + 'static,
 {
     let toasts = Toasts::current();
-    let closes_dialog = StoredValue::new(false);
+    let last_outcome = StoredValue::new(FormOutcome::Itself);
+    let is_shared = shared_draft.is_some();
     let submit = Callback::new(move |event: SubmitEvent| {
         toasts.clear();
+        let sent = event.target().filter(|_| is_shared);
         action.submit_then(&event, move |response| {
+            if let Some(form) = sent {
+                discard_saved(&form);
+            }
             let outcome = response.told();
-            closes_dialog.try_set_value(outcome != FormOutcome::Itself);
+            last_outcome.try_set_value(outcome.clone());
             match outcome {
                 FormOutcome::Made(id) if !answers_here => toasts.confirm(id),
                 FormOutcome::Hint(hint) => toasts.inform(hint),
-                FormOutcome::Made(_) | FormOutcome::Itself => {}
+                FormOutcome::Made(_) | FormOutcome::Itself | FormOutcome::Unfinished => {}
             }
         });
     });
     let form = ErasedForm {
         url: action.url,
         name,
+        shared_draft,
         submit,
         pending: action.pending,
         successes: count_successes(action),
         error: form_error(action),
-        closes_dialog,
+        last_outcome,
     };
     form.render(label, class, id, children)
 }
@@ -131,11 +142,12 @@ where
 struct ErasedForm {
     url: &'static str,
     name: String,
+    shared_draft: Option<String>,
     submit: Callback<SubmitEvent>,
     pending: RwSignal<bool>,
     successes: Memo<usize>,
     error: Signal<Option<ApiError>>,
-    closes_dialog: StoredValue<bool>,
+    last_outcome: StoredValue<FormOutcome>,
 }
 
 impl ErasedForm {
@@ -149,7 +161,7 @@ impl ErasedForm {
         let form = NodeRef::<html::Form>::new();
         let version = RwSignal::new(NEXT_VERSION.load(Ordering::Relaxed));
         self.follow_results(form, version);
-        let Self { url, name, submit, pending, error, .. } = self;
+        let Self { url, name, shared_draft, submit, pending, error, .. } = self;
         let slug = use_context::<Slug>();
         let base = use_context::<FormBase>();
         let error =
@@ -160,7 +172,7 @@ impl ErasedForm {
         // Text that is about to be redacted must not be saved anywhere.
         let keeps_input = slug.is_some() && name != "redact";
         if keeps_input {
-            save_draft(form, name.clone(), base.and_then(|base| base.dialog));
+            save_draft(form, name.clone(), shared_draft, base.and_then(|base| base.dialog));
         }
         let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
         let command = move || command_id(&seed, &name, version.get()).0;
@@ -185,7 +197,7 @@ impl ErasedForm {
 
     /// Locks the form while it is sent, clears it after a success, and marks the offending fields after a refusal.
     fn follow_results(&self, form: NodeRef<html::Form>, version: RwSignal<u64>) {
-        let Self { pending, successes, error, closes_dialog, .. } = *self;
+        let Self { pending, successes, error, last_outcome, .. } = *self;
         effect(move |was_pending: Option<bool>| {
             let is_pending = pending.get();
             if is_pending != was_pending.unwrap_or(false)
@@ -196,10 +208,12 @@ impl ErasedForm {
             is_pending
         });
         effect(move |_| {
-            if let (1.., Some(form)) = (successes.get(), form.get_untracked()) {
+            if let (1.., Some(form)) = (successes.get(), form.get_untracked())
+                && last_outcome.get_value() != FormOutcome::Unfinished
+            {
                 form.reset();
                 *version.write() += 1;
-                if closes_dialog.get_value() {
+                if last_outcome.get_value() != FormOutcome::Itself {
                     close_dialog(&form);
                 }
             }
@@ -244,10 +258,16 @@ pub(crate) fn name_draft(path: &str, form: &str) -> String {
     format!("inquest:form:{path}:{form}")
 }
 
-fn save_draft(form: NodeRef<html::Form>, name: String, dialog: Option<String>) {
+fn save_draft(
+    form: NodeRef<html::Form>,
+    name: String,
+    shared_key: Option<String>,
+    dialog: Option<String>,
+) {
     effect(move |_| {
         if let (Some(form), Ok(path)) = (form.get(), location().pathname()) {
-            keep_typed(&form, &scope_to_account(&name_draft(&path, &name)), dialog.as_deref());
+            let key = shared_key.clone().unwrap_or_else(|| name_draft(&path, &name));
+            keep_typed(&form, &scope_to_account(&key), dialog.as_deref());
         }
     });
 }

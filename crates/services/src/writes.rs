@@ -5,6 +5,7 @@ use crate::caller::Session;
 use async_trait::async_trait;
 use ledger::id::{CommandId, Slug};
 use ledger::model::command::{Command, CommandResult};
+use ledger::model::refusal::Refusal;
 use service_types::error::ApiError;
 
 #[async_trait]
@@ -34,4 +35,13 @@ pub trait WriteService: Send + Sync {
         command_id: CommandId,
         batch: Batch,
     ) -> Result<CommandResult, ApiError>;
+
+    /// Decides each command alone without saving it, and returns what is wrong with its input, if
+    /// anything. Any other refusal, such as a missing permission, is the error.
+    async fn find_input_faults(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        commands: &[Command],
+    ) -> Result<Vec<Option<Refusal>>, ApiError>;
 }

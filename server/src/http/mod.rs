@@ -22,6 +22,7 @@ pub(crate) use assets::build_id;
 
 use crate::demo::drill::Drills;
 use app::App;
+use app::api::FORM_BYTES;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
@@ -42,10 +43,6 @@ use tower_http::CompressionLevel;
 use tower_http::compression::{CompressionLayer, DefaultPredicate, Predicate};
 use tower_http::limit::RequestBodyLimitLayer;
 use tower_http::set_header::SetResponseHeaderLayer;
-
-/// Forms and pastes above this are refused; files come by the upload route, which has its own
-/// limit.
-const FORM_BYTES: usize = 2 * 1024 * 1024;
 
 /// State shared by all handlers.
 #[derive(Clone)]

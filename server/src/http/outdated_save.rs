@@ -1,15 +1,16 @@
-//! Refuses a form that was open during a redaction, and returns the typed text of an outdated form
-//! that was posted without JavaScript.
+//! Refuses a form that was open during a redaction, and returns what was typed into a form that was
+//! posted without JavaScript, if the form is outdated or has a further step.
 
-use super::FORM_BYTES;
+use app::api::FORM_BYTES;
+use app::api::paste::PasteOutcome;
 use axum::Json;
 use axum::body::{Body, to_bytes};
 use axum::extract::{Request, State};
-use axum::http::header::ACCEPT;
+use axum::http::header::{ACCEPT, CONTENT_SECURITY_POLICY};
 use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
 use axum::middleware::Next;
-use axum::response::{IntoResponse, Response};
+use axum::response::{Html, IntoResponse, Response};
 use engine::Engine;
 use evidence::display::capitalize;
 use ledger::id::Slug;
@@ -21,6 +22,8 @@ use services::caller::Session;
 
 /// The field in which a form says how many redactions its page has seen.
 const REDACTIONS: &str = "redactions";
+/// The page of a further step has a style sheet and a form, and no script.
+const STEP_POLICY: &str = "default-src 'none'; style-src 'self'; img-src data:; font-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /// Leptos redirects a refused form to its dialog, which would no longer show what was typed.
 pub(super) async fn check_form(
@@ -45,6 +48,9 @@ pub(super) async fn check_form(
     let (parts, body) = response.into_parts();
     // The server function has already built its whole answer in memory.
     let answer = to_bytes(body, usize::MAX).await.unwrap_or_default();
+    if let Ok(PasteOutcome::ReviewPage(page)) = serde_json::from_slice(&answer) {
+        return ([(CONTENT_SECURITY_POLICY, STEP_POLICY)], Html(page)).into_response();
+    }
     match serde_json::from_slice::<ApiError>(&answer) {
         Ok(error) if error.is_outdated_save() => {
             (StatusCode::CONFLICT, describe(&error, &input)).into_response()

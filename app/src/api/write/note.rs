@@ -106,6 +106,7 @@ pub async fn add_moment(
             &at,
             &until,
             precision,
+            None,
             text,
             &evidence,
             &incident_times(&slug).await?,

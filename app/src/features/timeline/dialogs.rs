@@ -42,7 +42,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         }
         "milestone" => set_milestone(request.parse("item")?),
         "milestone-time" => set_time(state, request.param("milestone")?)?,
-        "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }),
+        "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }).wide(),
         "longest-gaps" => super::gaps::build_dialog(request),
         "import-file" => import_file(page),
         "set-level" => super::level::build_dialog(
@@ -238,10 +238,11 @@ fn set_time(state: &State, name: &str) -> Option<Dialog> {
         Milestone::Resolved => EntryType::Recovery,
     };
     let value = time.at.map(Micros::day_time).unwrap_or_default();
+    let shown = time.at.map(|at| hidden("shown", at.0));
     let form = view! {
         <DialogForm action={Submission::to::<SaveEntry>()} name=format!("time-{name}") submit="Save">
             {hidden("text", label)} {hidden("milestone", name)}
-            {hidden("entry_type", entry_type.as_str())}
+            {hidden("entry_type", entry_type.as_str())} {shown}
             <TextField name="at" label="Time (UTC)" value required=true/>
         </DialogForm>
     };

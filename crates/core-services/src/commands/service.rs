@@ -3,8 +3,10 @@
 use super::Writer;
 use super::execute::Write;
 use async_trait::async_trait;
+use ledger::decide::decide;
 use ledger::id::{AnyId, CommandId, Slug};
 use ledger::model::command::{Command, CommandResult};
+use ledger::model::refusal::{Refusal, RefusalKind};
 use service_types::error::ApiError;
 use services::WriteService;
 use services::batch::Batch;
@@ -49,5 +51,28 @@ impl WriteService for Writer {
         let write =
             Write { caller, commands: batch.commands(), dependent: &dependent, base: batch.base() };
         Ok(self.commit(&incident, &command_id, write, &|_| ()).await?.made)
+    }
+
+    async fn find_input_faults(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        commands: &[Command],
+    ) -> Result<Vec<Option<Refusal>>, ApiError> {
+        let (_, state) = self.access.authorize_incident(session, slug).await?;
+        let (caller, now) = (session.caller()?, state.at.max(self.clock.now()));
+        let mut faults = Vec::with_capacity(commands.len());
+        for command in commands {
+            let permit = self.permit_command(&state, &caller.actor, command, now).await?;
+            match decide(&state, &permit, command, now).err() {
+                Some(refusal)
+                    if !matches!(refusal.kind, RefusalKind::Invalid | RefusalKind::Missing) =>
+                {
+                    return Err(refusal.into());
+                }
+                fault => faults.push(fault),
+            }
+        }
+        Ok(faults)
     }
 }

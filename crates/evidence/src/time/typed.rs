@@ -4,7 +4,7 @@
 //! asks for a date or a zone instead of assuming yesterday, unless yesterday's time is near the onset.
 
 use super::parse::{Edge, order_window, parse_edge, shorten};
-use super::{LocalError, Micros, TimeError, Window, Zone, read_offset};
+use super::{LocalError, Micros, TimeError, Window, Zone};
 
 const HOUR_SECS: i64 = 3_600;
 const DAY_SECS: i64 = 24 * HOUR_SECS;
@@ -75,12 +75,19 @@ impl TimeContext {
         Self { onset, ..self }
     }
 
-    /// Makes a time of day mean its occurrence nearest to the [onset](Self::with_onset). It is
-    /// refused if that occurrence is still to come.
+    /// Makes a time of day mean its occurrence nearest to `reference`, such as the value that it
+    /// corrects. It is refused if that occurrence is still to come.
+    #[must_use]
+    pub fn near(self, reference: Option<Micros>) -> Self {
+        let end = reference.map(|reference| reference.plus_secs(DAY_SECS / 2));
+        Self { end_of_incident_day: end.or(self.end_of_incident_day), ..self }
+    }
+
+    /// Like [`near`](Self::near), for the [onset](Self::with_onset).
     #[must_use]
     pub fn near_onset(self) -> Self {
-        let end = self.onset.map(|onset| onset.plus_secs(DAY_SECS / 2));
-        Self { end_of_incident_day: end.or(self.end_of_incident_day), ..self }
+        let onset = self.onset;
+        self.near(onset)
     }
 
     /// Parses whatever [`parse_timestamp`](super::parse_timestamp) and [`Zone::read`] accept, in
@@ -138,17 +145,26 @@ impl TimeContext {
         order_window(start, end).map_err(|cause| TimeFieldError::Invalid { field: "to", cause })
     }
 
-    /// Prepends the date of `recorded` to a time of day, and leaves any other text unchanged.
-    pub fn add_date(&self, recorded: Micros, text: &str) -> String {
-        let text = text.trim();
-        if !is_time_of_day(text) {
-            return text.to_owned();
-        }
-        let zone = match split_zone(text).1 {
-            "local" => self.zone.clone(),
-            offset => read_offset(offset).map(Zone::fixed),
-        };
-        format!("{} {text}", zone.map_or(recorded, |zone| zone.to_local(recorded)).day())
+    /// Like [`parse_end`](Self::parse_end), for an end that corrects `old`. A time of day means its
+    /// occurrence nearest to that, unless the span would then end before its `start`.
+    ///
+    /// # Errors
+    /// As [`TimeContext::parse`].
+    pub fn parse_corrected_end(
+        &self,
+        field: &'static str,
+        text: &str,
+        start: Micros,
+        old: Option<Micros>,
+    ) -> Result<Micros, TimeFieldError> {
+        let earliest = old.map_or(start, |old| start.max(old.plus_secs(-DAY_SECS / 2)));
+        self.parse_end(field, text, earliest)
+    }
+
+    /// The full date and time in UTC, and in the user's zone if there is one.
+    pub fn describe(&self, at: Micros) -> String {
+        let local = self.zone.as_ref().map(|zone| format!(" ({})", zone.day_time(at)));
+        format!("{} UTC{}", at.day_time(), local.unwrap_or_default())
     }
 
     fn parse_edge(

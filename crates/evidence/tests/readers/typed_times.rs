@@ -89,3 +89,27 @@ fn an_error_names_the_field_and_what_to_write() {
         assert!(error.starts_with("onset: ") && error.contains(advice), "{error}");
     }
 }
+
+#[test]
+fn a_corrected_time_takes_the_day_nearest_to_the_old_value() {
+    for (old, text, expected) in [
+        (at(0, 23, 57), "00:02", at(1, 0, 2)),
+        (at(1, 0, 10), "23:59", at(0, 23, 59)),
+        (at(0, 18, 20), "18:25", at(0, 18, 25)),
+        // For the user, the old value is 23:57.
+        (at(0, 21, 57), "00:02 local", at(0, 22, 2)),
+        (at(0, 18, 20), "03:25 +09:00", at(0, 18, 25)),
+        (at(0, 18, 20), "13 Sep 09:00", at(3, 9, 0)),
+    ] {
+        assert_eq!(context(5).near(Some(old)).parse("at", text), Ok(expected), "{text}");
+    }
+}
+
+#[test]
+fn a_corrected_end_is_near_the_old_one_and_after_the_start() {
+    let correct =
+        |old, text| context(5).parse_corrected_end("until", text, at(0, 10, 0), Some(old));
+    assert_eq!(correct(at(1, 9, 0), "11:00"), Ok(at(1, 11, 0)));
+    assert_eq!(correct(at(2, 23, 50), "00:05"), Ok(at(3, 0, 5)));
+    assert_eq!(correct(at(0, 11, 0), "23:30"), Ok(at(0, 23, 30)));
+}
