@@ -2,7 +2,7 @@
 //! event handlers.
 
 use leptos::prelude::*;
-use leptos::web_sys::{Element, Event};
+use leptos::web_sys::{Element, Event, EventTarget};
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(module = "/src/ui/dom.js")]
@@ -43,6 +43,10 @@ extern "C" {
     pub(crate) fn keep_typed(form: &Element, key: &str, dialog: Option<&str>);
     #[wasm_bindgen(js_name = discardTyped)]
     pub(crate) fn discard_typed(form: &Element);
+    #[wasm_bindgen(js_name = discardSaved)]
+    pub(crate) fn discard_saved(form: &EventTarget);
+    #[wasm_bindgen(js_name = fill)]
+    pub(crate) fn fill_field(field: &Element, value: &str);
     #[wasm_bindgen(js_name = lockTexts)]
     pub(crate) fn lock_texts(form: &Element, is_locked: bool);
     #[wasm_bindgen(js_name = handOver)]

@@ -13,6 +13,7 @@
  * @property {string} [place] lets a page reopen the form
  * @property {number} [redactions] how many of the incident's redactions its author had seen
  * @property {(Edit | SealedEdit)[]} edits
+ * @property {Record<string, string>} [choices] what was chosen in the lists and radio buttons within `data-kept-choices`, by name
  */
 
 /** @returns {Promise<typeof import("../../web/src/drafts.js")>} */
@@ -44,6 +45,8 @@ export function readText(field) {
   // A time that the page filled in was not typed.
   if (field.value === field.dataset.stamped) return { id: identify(field), before: "", value: "" };
   const before = /** @type {HTMLInputElement} */ (field).defaultValue.replace(/\r\n?|\n/g, field.type === "textarea" ? "\n" : "");
+  // A beginning that the page only offers gives way to a draft.
+  if ("offered" in field.dataset) return { id: identify(field), before: "", value: field.value === before ? "" : field.value };
   return { id: identify(field), before, value: field.value };
 }
 
@@ -133,12 +136,15 @@ export function keepTyped(form, key, query) {
   /** The draft that the form shows. It takes over another tab's draft only when it is edited. */
   let shown = { id: draft?.id, isOwn };
   let isRestoring = false;
+  /** @type {Set<string>} */
+  const chosen = new Set();
+  const readChoices = () => Object.fromEntries([...chosen].map((name) => [name, String(new FormData(form).get(name) ?? "")]));
   const store = (/** @type {Edit[]} */ edits) => {
     const others = readDrafts(key).filter(({ id }) => id !== shown.id);
     const id = String(Math.random());
     shown = { id, isOwn: edits.some(isChanged) };
     try {
-      writeDrafts(key, shown.isOwn ? [{ id, dialog, place, redactions: countRedactions(form), edits }, ...others] : others);
+      writeDrafts(key, shown.isOwn ? [{ id, dialog, place, redactions: countRedactions(form), edits, choices: readChoices() }, ...others] : others);
       sessionStorage.setItem(key, id);
     } catch {
       // The form also works without storage.
@@ -150,7 +156,12 @@ export function keepTyped(form, key, query) {
     if (!form.isConnected) removeEventListener("storage", keepAgain);
     else if (event.key === key && shown.isOwn && readDrafts(key).every(({ id }) => id !== shown.id)) keep();
   };
-  form.addEventListener("input", keep);
+  form.addEventListener("input", ({ target }) => {
+    const field = /** @type {Field} */ (target);
+    if (field.matches("[data-kept-choices] :is(select, [type=radio])")) chosen.add(field.name);
+    keep();
+  });
+  form.addEventListener("reset", () => chosen.clear());
   for (const type of ["reset", "discard"]) form.addEventListener(type, () => store([]));
   addEventListener("storage", keepAgain);
 
@@ -171,6 +182,8 @@ export function keepTyped(form, key, query) {
       if (dialog && edit.before && field.type === "textarea") loadBundle().then((bundle) => bundle.markRestored(field));
     }
     isRestoring = false;
+    const { choices = {} } = draft;
+    if (Object.keys(choices).length > 0) loadBundle().then((bundle) => bundle.restoreChoices(form, choices));
   } else if (draft) {
     // Typing would overwrite the draft before it is merged.
     lockTexts(form, place !== undefined);
@@ -188,6 +201,17 @@ export function keepTyped(form, key, query) {
  */
 export function discardTyped(form) {
   form.dispatchEvent(new Event("discard"));
+}
+
+/**
+ * A form that was replaced while it was sent is never reset. This removes its draft, also from the form that has taken it over.
+ * @param {HTMLFormElement} sent
+ */
+export function discardSaved(sent) {
+  if (sent.isConnected) return;
+  discardTyped(sent);
+  const describe = (/** @type {HTMLFormElement} */ form) => JSON.stringify([form.dataset.draftKey, listFields(form).filter(isText).map(readText)]);
+  for (const form of document.forms) if (describe(form) === describe(sent)) form.reset();
 }
 
 /**

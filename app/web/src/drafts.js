@@ -166,6 +166,21 @@ export function carryOver(outdated, form) {
 }
 
 /**
+ * Repeats those choices of a draft that the form still offers.
+ * @param {HTMLFormElement} form
+ * @param {Record<string, string>} choices by the name of their field
+ */
+export function restoreChoices(form, choices) {
+  for (const field of listFields(form)) {
+    const value = choices[field.name];
+    const offered = field instanceof HTMLSelectElement ? [...field.options] : [field];
+    if (!form.isConnected || !offered.some((option) => option.value === value)) continue;
+    writeField(field, isCheckable(field) ? "true" : value);
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+}
+
+/**
  * Nothing knows what was redacted, so only the author can tell whether their own words repeat it. The form cannot be sent until they have.
  * @param {HTMLFormElement} form
  * @param {Draft} draft
@@ -199,6 +214,7 @@ export function restore(form, draft, { dialog, isBeforeRedaction }) {
   const missing = edits.filter(({ id, value }) => !current.some((edit) => edit.id === id && edit.value === value));
   if (!(dialog && dialog === draft.dialog) && edits.some(({ id, before }) => before !== findSaved(id))) return;
   applyEdits(form, missing);
+  restoreChoices(form, draft.choices ?? {});
   if (isBeforeRedaction && readTexts().some(isChanged)) requireCheck(form, draft);
   // This discards a draft that turns out to have been saved.
   form.dispatchEvent(new Event("input", { bubbles: true }));

@@ -125,7 +125,7 @@ impl FindingFields {
                         {move || if defaults.read().is_some() { "Change" } else { "More options" }}
                     </button>
                 </p>
-                <div class="finding-options">
+                <div class="finding-options" data-kept-choices="">
                     // Keyed, so that each finding starts from the suggested question.
                     <For each=move || [clearings.get()] key=|count| *count let(_)>
                         {render_question_list(questions, answered, picked)}

@@ -2,14 +2,15 @@
 
 use super::form::{FindingFields, OpenQuestion};
 use crate::api::write::SaveFinding;
+use crate::ui::dom::fill_field;
 use crate::ui::field::{SelectField, hidden, options};
-use crate::ui::form::{CommandForm, count_successes};
-use crate::ui::item::context::{ShownResult, parse_cited_lines, scope_form_name};
+use crate::ui::form::{CommandForm, count_successes, name_draft};
+use crate::ui::item::context::{ShownResult, is_in_drawer, parse_cited_lines, scope_form_name};
 use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use ledger::id::{EvidenceId, QuestionId};
+use ledger::id::{EvidenceId, QuestionId, Slug};
 use leptos::html;
 use leptos::prelude::*;
 use views::evidence::EvidencePage;
@@ -65,7 +66,7 @@ pub fn FindingForm(
     let input = NodeRef::<html::Input>::new();
     effect(move |_| {
         if let (Some(citation), Some(input)) = (cited.get(), input.get_untracked()) {
-            input.set_value(&append_citation(&input.value(), &citation));
+            fill_field(&input, &append_citation(&input.value(), &citation));
             let _ = input.focus();
         }
     });
@@ -84,6 +85,10 @@ pub fn FindingForm(
     let opened = use_context::<OpenedLine>().filter(|opened| opened.evidence == evidence);
     let line = opened.and_then(|opened| opened.line);
     let name = scope_form_name("finding", evidence.into());
+    // A stream's page has one draft, which stays while a zoom, a filter or a query replaces the result.
+    let is_in_console = use_context::<CurrentQuestion>().is_some() && !is_in_drawer();
+    let slug = use_context::<Slug>().filter(|_| is_in_console);
+    let shared_draft = slug.map(|slug| name_draft(&slug.0, &format!("finding-{stream}")));
     let sentence = view! {
         <input
             class="input sentence"
@@ -93,6 +98,7 @@ pub fn FindingForm(
             pattern=MORE_THAN_A_CITATION
             autocomplete="off"
             data-key="f"
+            data-offered=""
             aria-label="Finding"
             placeholder="What does this result show?"
             node_ref=input
@@ -121,7 +127,7 @@ pub fn FindingForm(
     };
     let fields = fields.render(Some(footer.into_any()));
     view! {
-        <CommandForm action=record name class="record-finding">
+        <CommandForm action=record name shared_draft class="record-finding">
             {hidden("stream", stream)} {source} {fields} {render_finding_proof("")}
         </CommandForm>
     }

@@ -1,6 +1,7 @@
 //! The line of a finding's form that says which hypothesis the finding supports or rules out.
 
 use super::meaning::{OFFER, render_cautions, render_choice, watch_hypotheses};
+use crate::ui::dom::fill_field;
 use crate::ui::reactive::{For, effect};
 use ledger::id::HypothesisId;
 use leptos::html;
@@ -43,7 +44,10 @@ impl VerdictFields {
             // The control that had the focus is about to be hidden.
             let _ = button.focus();
         }
-        self.hypothesis.set(None);
+        // Its input event also tells the form's draft.
+        if let Some(typed) = self.typed.get_untracked() {
+            fill_field(&typed, "");
+        }
     }
 
     pub(super) fn render(self) -> AnyView {
@@ -57,7 +61,7 @@ impl VerdictFields {
         let option = move |id| render_choice(id, choices, no_default, false);
         let has_none = move || choices.read().is_empty();
         view! {
-            <div class="cluster finding-verdict" on:input=follow_input>
+            <div class="cluster finding-verdict" data-kept-choices="" on:input=follow_input>
                 <span>"This"</span>
                 <div class="segmented" role="radiogroup" aria-label=OFFER>
                     <label>
