@@ -10,7 +10,6 @@ use crate::features::query::form::{
     OptionField, OptionsMenu, QueryControls, QueryText, Syntax, render_language_choice,
 };
 use crate::features::query::refusal::render_reason;
-use crate::features::query::rerun::Reruns;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, form_error};
@@ -37,11 +36,10 @@ pub(crate) fn SearchBar(
     let input = SearchInput::new(search);
     let text = input.render();
     let busy = move || search.run.pending.get().then_some("true");
-    let on_range = use_context::<Reruns>().map(|reruns| {
+    let on_range = search.reruns.map(|reruns| {
         Callback::new(move |()| {
             if untrack(|| reruns.is_allowed()) {
-                reruns.keep_search();
-                search.submit();
+                search.submit_refined();
             }
         })
     });

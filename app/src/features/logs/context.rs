@@ -171,7 +171,7 @@ impl LogContext {
             if let Some(is_scoped) = self.is_scoped.get_untracked() {
                 self.search.is_scoped.set(is_scoped);
             }
-            self.search.start(query);
+            self.search.refine(query);
         }
     }
 

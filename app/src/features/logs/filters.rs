@@ -104,7 +104,7 @@ fn render_scope(search: Search) -> Option<AnyView> {
     let is_scoped = search.is_scoped.get();
     let toggle = move || {
         search.is_scoped.set(!is_scoped);
-        search.submit();
+        search.submit_refined();
     };
     if is_scoped {
         let label = "Remove filter Incident's scope".to_owned();
@@ -126,7 +126,7 @@ fn render_chip(search: Search, text: String, is_negated: bool, removed: Vec<Filt
     let not = is_negated.then(|| view! { <b>"NOT "</b> });
     let remove = move || {
         search.filters.update(|filters| filters.retain(|other| !removed.contains(other)));
-        search.submit();
+        search.submit_refined();
     };
     view! {
         <span class="filter">
@@ -157,7 +157,7 @@ fn AddFilter(search: Search) -> impl IntoView {
         let Some(Operator { condition, is_negated, .. }) = read_operator(form) else { return };
         let filter = Filter::new(field.get_untracked().trim(), condition, &value.get_untracked());
         search.filters.update(|filters| add_filters(filters, &[Filter { is_negated, ..filter }]));
-        search.submit();
+        search.submit_refined();
         is_editing_value.set(false);
         field.set(String::new());
         value.set(String::new());

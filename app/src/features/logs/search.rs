@@ -4,6 +4,7 @@ use super::task::{Subject, next_command_id, to_json};
 use crate::api::codec::from_json;
 use crate::api::explore::Explore;
 use crate::features::query::purpose::Purpose;
+use crate::features::query::rerun::Reruns;
 use crate::ui::menu::MenuItem;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::stream_context::StreamContext;
@@ -81,8 +82,9 @@ pub(crate) struct Search {
     /// The search in effect, if this searches an uploaded log.
     pub(super) file_query: Option<RwSignal<LogQuery>>,
     pub(super) shown: RwSignal<Option<ShownLines>>,
-    /// Set for the search of a stream page.
+    /// These two are set for the search of a stream page.
     pub(super) purpose: Option<Purpose>,
+    pub(super) reruns: Option<Reruns>,
     pub(super) stream: StoredValue<(Slug, StreamKey)>,
 }
 
@@ -103,12 +105,13 @@ impl Search {
             file_query: None,
             shown: RwSignal::new(None),
             purpose: None,
+            reruns: None,
             stream: StoredValue::new((expect_context::<Slug>(), stream)),
         }
     }
 
     pub(crate) fn with_purpose(self, purpose: Purpose) -> Self {
-        Self { purpose: Some(purpose), ..self }
+        Self { purpose: Some(purpose), reruns: use_context(), ..self }
     }
 
     pub(crate) fn offering_scope(self, offers_scope: bool) -> Self {
@@ -163,6 +166,8 @@ impl Search {
         if !is_own && !is_unsent {
             self.put(query);
             self.is_scoped.set(is_scoped);
+            // The bar has left its last search, so Forward must put that one back too.
+            self.run.value.set(None);
         }
     }
 
@@ -201,6 +206,19 @@ impl Search {
     /// Runs what the bar shows.
     pub(crate) fn submit(self) {
         self.start(untrack(|| self.query()));
+    }
+
+    /// Like [`start`](Self::start), for a change of filters, order or range, which Back undoes.
+    pub(super) fn refine(self, query: LogQuery) {
+        if let Some(reruns) = self.reruns {
+            reruns.keep_search();
+        }
+        self.start(query);
+    }
+
+    /// Runs what the bar shows after such a change.
+    pub(super) fn submit_refined(self) {
+        self.refine(untrack(|| self.query()));
     }
 
     /// Records the task as new evidence of the stream.

@@ -23,8 +23,6 @@ pub(super) struct Brush {
     pub(super) plot: NodeRef<html::Div>,
     pub(super) selection: RwSignal<Option<BarRange>>,
     is_dragging: StoredValue<bool>,
-    /// Set beneath the search bar of a stream page.
-    reruns: Option<Reruns>,
 }
 
 impl Brush {
@@ -35,7 +33,6 @@ impl Brush {
             plot: NodeRef::new(),
             selection: RwSignal::new(None),
             is_dragging: StoredValue::new(false),
-            reruns: use_context::<Reruns>().filter(|_| context.search.purpose.is_some()),
         }
     }
 
@@ -47,14 +44,11 @@ impl Brush {
 
     /// Whether releasing the pointer searches. Searching an uploaded log sends no query.
     pub(super) fn zooms_on_drag(self) -> bool {
-        self.context.search.is_file() || self.reruns.is_some_and(Reruns::is_allowed)
+        self.context.search.is_file() || self.context.search.reruns.is_some_and(Reruns::is_allowed)
     }
 
     /// Repeats the search over another window.
     pub(super) fn zoom(self, window: Window) {
-        if let Some(reruns) = self.reruns {
-            reruns.keep_search();
-        }
         self.context.refine(&|query| {
             query.from = format_field_time(window.start);
             query.to = format_field_time(window.end);
