@@ -13,7 +13,7 @@ mod mining;
 mod reply;
 mod sampling;
 
-use super::filter::{find_hint, passes};
+use super::filter::passes;
 use super::values::WildcardValues;
 use analysis::framework::baseline::choose_windows;
 use evidence::time::{Micros, Window};
@@ -82,7 +82,7 @@ impl FileExplorer {
         let matcher = Matcher::parse(&search.text, span.end)
             .map_err(|cause| format!("the KQL cannot be read: {cause}"))?;
         let shown = window.unwrap_or(span);
-        let mut notices: Vec<_> = find_hint(&search).into_iter().collect();
+        let mut notices: Vec<_> = search.find_hint().into_iter().collect();
         if let Some(requested) = find_baseline(&mut task) {
             if baseline.is_none() && *requested != Baseline::Omitted {
                 notices.push(format!(

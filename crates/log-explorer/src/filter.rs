@@ -5,7 +5,7 @@
 //! text field with that form, and a `match_phrase` on any other text field.
 
 use super::schema::{FieldType, Schema};
-use evidence::import::paste::{find_kql_hint, find_lucene_hint, translate_kql};
+use evidence::import::paste::translate_kql;
 use evidence::telemetry::logfmt::TRACE_ID_KEYS;
 use evidence::telemetry::{FieldRole, TIME_FIELDS};
 use evidence::time::parse_timestamp;
@@ -33,14 +33,6 @@ pub(super) fn build_query(search: &LogSearch, schema: &Schema) -> Result<Value, 
     }
     clauses.extend(search.filters.iter().map(|filter| build_clause(filter, schema)));
     Ok(all_of(clauses))
-}
-
-/// Points out a dashboard's variable in the search, or Lucene that was typed as KQL.
-pub fn find_hint(search: &LogSearch) -> Option<String> {
-    match search.language {
-        Language::Kql => find_kql_hint(&search.text),
-        _ => find_lucene_hint(&search.text),
-    }
 }
 
 /// Leaves the last sentence open, as a cause does.

@@ -59,7 +59,7 @@ pub use counts::load_gap_counts;
 pub use differences::compare_windows;
 pub use field_use::{FieldUse, RoleUse, describe_fields};
 pub use file::{FileExplorer, FileRequest};
-pub use filter::{find_hint, passes};
+pub use filter::passes;
 pub use lines::build_lines_view;
 pub use members::{Members, RECORD_MARK, describe_members};
 pub use offers::QueryWriter;

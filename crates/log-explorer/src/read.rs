@@ -8,7 +8,7 @@ mod lines;
 mod patterns;
 
 use super::annotation::{Annotation, Part};
-use super::filter::{append_hint, find_hint};
+use super::filter::append_hint;
 use super::sample::Sample;
 use super::scope::LogScope;
 use super::stored::{Loaded, find_annotation, find_part, list_supporting, load, load_sample};
@@ -99,7 +99,7 @@ impl<'a> Reader<'a> {
         let annotation = Annotation::find(query)?;
         let unknown = annotation.unknown_fields.iter();
         let gap = annotation.scope.as_ref().and_then(LogScope::describe_gap);
-        let hint = find_hint(&annotation.search);
+        let hint = annotation.search.find_hint();
         let notices = unknown.map(|field| describe_unknown(field)).chain(hint).chain(gap).collect();
         let status = Status::Complete;
         Some(Self { store, id, window: query.window, annotation, notices, status })
@@ -142,7 +142,7 @@ impl<'a> Reader<'a> {
             Ok(content) => (self.status, content),
             // A failure is shown in the place of the notices.
             Err(Status::Failed(why)) => {
-                let why = append_hint(why, find_hint(&self.annotation.search));
+                let why = append_hint(why, self.annotation.search.find_hint());
                 (Status::Failed(why), Content::Nothing)
             }
             Err(status) => (status, Content::Nothing),

@@ -1,6 +1,7 @@
 //! Everything that limits how far a result can be trusted.
 
 use super::details::find_run;
+use crate::features::logs::find_search;
 use crate::features::query::refusal::render_reason;
 use crate::format::query_end_label;
 use crate::ui::absence::render_absence;
@@ -30,7 +31,7 @@ pub(super) fn render_notices(
         record.fallen.clone().map(|retraction| render_retraction(retraction, chips).into_any()),
     );
     notices.extend(render_supplier(record.id));
-    notices.extend(render_problems(&record.shown));
+    notices.extend(render_problems(&add_search_hint(record)));
     if let Some(absence) = record.shown.absence {
         // Only a query with a window has another one to run over.
         let spec = find_run(record).map(|run| &run.query.ask);
@@ -60,6 +61,18 @@ pub(super) fn render_notices(
         notices.extend(run.answer.iter().flat_map(|answer| render_remarks(answer, &run.query.ask)));
     }
     notices
+}
+
+/// The log explorer has its hints among the notices of a result, which a failed search lacks.
+fn add_search_hint(record: &EvidencePage) -> ResultDisplay {
+    let mut shown = record.shown.clone();
+    if let Some(reason) = &mut shown.reason
+        && let Some(query) = find_run(record).and_then(|run| find_search(&run.query))
+        && let Some(hint) = query.search.find_hint()
+    {
+        reason.todo = format!("{hint} {}", reason.todo);
+    }
+    shown
 }
 
 pub(super) fn render_link(link: RunLink) -> AnyView {

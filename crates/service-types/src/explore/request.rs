@@ -2,6 +2,7 @@
 //! must stay readable.
 
 use evidence::display::format_value;
+use evidence::import::paste::{find_kql_hint, find_lucene_hint};
 use evidence::telemetry::Roles;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
@@ -49,6 +50,16 @@ pub struct LogSearch {
     /// All must hold.
     pub filters: Vec<Filter>,
     pub sort: Sort,
+}
+
+impl LogSearch {
+    /// Points out a dashboard's variable in the text, or Lucene that was typed as KQL.
+    pub fn find_hint(&self) -> Option<String> {
+        match self.language {
+            Language::Kql => find_kql_hint(&self.text),
+            Language::Lucene => find_lucene_hint(&self.text),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,7 +13,7 @@ use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::state::Run;
 use ledger::rules::milestone_times;
-use log_explorer::{LogScope, QueryWriter, Schema, find_hint, find_search};
+use log_explorer::{LogScope, QueryWriter, Schema, find_search};
 use serde::Serialize;
 use service_types::explore::{
     Change, Content, Exploration, FieldDifference, FieldValue, FieldsView, PatternRow,
@@ -138,7 +138,7 @@ pub(in crate::operations) fn number_differences(
 /// For a failed search of the explorer, whose notices are not read.
 pub(super) fn find_search_hint(run: &Run) -> Option<String> {
     let (search, _) = run.query.ask.exploration().and(find_search(&run.query))?;
-    find_hint(&search)
+    search.find_hint()
 }
 
 pub(super) fn is_summary(run: &Run) -> bool {

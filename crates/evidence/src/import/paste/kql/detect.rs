@@ -42,8 +42,22 @@ pub(in crate::import::paste) fn describe_lucene_syntax(text: &str) -> Option<Str
     tokens.iter().enumerate().find_map(|(index, token)| {
         let (before, after) = (tokens.get(..index)?, tokens.get(index + 1..)?);
         let advice = advise_on_lucene(token, before.last(), after)?;
+        let advice = advise_on_numbers(token, before).unwrap_or_else(|| advice.to_owned());
         Some(format!("{:.60} is Lucene syntax, but this search is KQL. {advice}", token.text))
     })
+}
+
+/// Spells out a field's range between two numbers. Other bounds may need quotes in KQL.
+fn advise_on_numbers(range: &Token<'_>, before: &[Token<'_>]) -> Option<String> {
+    let mut before = before.iter().rev().filter(|token| token.kind != TokenKind::Space);
+    let (colon, field) = (before.next()?.text, before.next()?.text);
+    let bounds = range.text.strip_prefix(['[', '{'])?.strip_suffix([']', '}'])?;
+    let (lower, upper) = bounds.trim().split_once(" TO ")?;
+    let above = if range.text.starts_with('[') { ">=" } else { ">" };
+    let below = if range.text.ends_with(']') { "<=" } else { "<" };
+    let is_numeric = [lower, upper].iter().all(|bound| bound.parse::<f64>().is_ok());
+    (colon == ":" && is_numeric)
+        .then(|| format!("Write it as {field} {above} {lower} and {field} {below} {upper}."))
 }
 
 /// Stricter than [`is_only_lucene`], because a path, a URL or a negative number is a proper KQL value.
@@ -113,6 +127,18 @@ mod tests {
             r#""url.path":*/orders/*"#,
         ] {
             assert!(is_distinctly_kql(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_range_of_numbers_is_spelled_out() {
+        for (text, advice) in [
+            ("http.status:[500 TO 504]", "as http.status >= 500 and http.status <= 504."),
+            ("a:1 and took: {0.5 TO 2}", "as took > 0.5 and took < 2."),
+            ("took:[1 TO *]", "as field >= 1 and field <= 5."),
+        ] {
+            let hint = describe_lucene_syntax(text).unwrap();
+            assert!(hint.ends_with(advice), "{hint}");
         }
     }
 
