@@ -16,6 +16,7 @@ use ledger::model::linked_runs::RunLink;
 use ledger::model::state::{
     Evidence, Finding, Hypothesis, Question, Retraction, Stamp, State, UnsentQuery,
 };
+use ledger::rules::evidence_title::title_query;
 use ledger::rules::list_links;
 use ledger::text::Prose;
 use serde::{Deserialize, Serialize};
@@ -96,7 +97,7 @@ pub enum EntryContent {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryResult {
     pub id: EvidenceId,
-    /// The query as it was entered. `None` for an attachment.
+    /// The query on one line. `None` for an attachment.
     pub query: Option<String>,
     /// Whether it belongs to this stream, whose page can then show it.
     pub is_local: bool,
@@ -418,7 +419,7 @@ fn describe_evidence(state: &State, record: &Evidence, stream: &StreamKey) -> En
     let shown = super::describe_result(state, record);
     EntryResult {
         id: record.id,
-        query: spec.map(|spec| spec.entered_text().into_owned()),
+        query: spec.map(title_query),
         is_local: record.stream == *stream,
         is_over_time: shown.sign == ResultKind::Value
             && spec.is_some_and(|spec| !spec.is_instant() && !spec.is_tool_call()),

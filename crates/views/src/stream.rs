@@ -15,6 +15,7 @@ use evidence::time::Micros;
 use ledger::id::{ActorId, EvidenceId, QuestionId, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, Run, State, Stream, UnsentQuery};
+use ledger::rules::evidence_title::title_query;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -327,7 +328,7 @@ pub(super) fn unsent_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> Hi
         by: context.attribution(&attempt.stamp),
         source: attempt.source.clone(),
         query: Some(attempt.query.clone()),
-        title: attempt.query.ask.entered_text().into_owned(),
+        title: title_query(&attempt.query.ask),
         chart_title: None,
         place: Place { number: 1, of: 1 },
         shown: ResultDisplay {

@@ -139,7 +139,10 @@ fn link_result(id: EvidenceId, label: AnyView, context: EntryContext) -> AnyView
 fn render_source(result: EntryResult, context: EntryContext) -> AnyView {
     let (id, chips) = (result.id, context.chips);
     let label = match result.query.filter(|text| !text.is_empty()) {
-        Some(text) => view! { <code class="truncate">{text}</code> }.into_any(),
+        Some(text) => {
+            let title = text.clone();
+            view! { <code class="truncate" title=title>{text}</code> }.into_any()
+        }
         None => {
             let name = move || chips.read().get(&id.into()).map(|chip| chip.text.clone());
             view! { <span class="truncate">{name}</span> }.into_any()
