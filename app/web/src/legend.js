@@ -13,6 +13,12 @@ const PEER_COLOUR = "var(--series-peer)";
  * @typedef {{ xAxis: { name?: string, type?: string }, lanes?: boolean, unit?: string, grid?: object, legend?: object, series: Series[] }} Option
  */
 
+/**
+ * Whether a series is hidden, for each query of a stream's page. A zoom replaces the chart with that of a new result.
+ * @type {Map<string, (name: string) => boolean>}
+ */
+const hiddenByQuery = new Map();
+
 /** @param {Option} option */
 export function readCaption({ xAxis, series }) {
   // A narrow gap has no room for its label.
@@ -82,6 +88,16 @@ export function createLegend(chart, host, option) {
     highlight();
     host.dispatchEvent(new CustomEvent(HIDDEN_EVENT, { detail: hidden }));
   }
+  const query = host.closest("[data-query]")?.getAttribute("data-query");
+  const key = `${location.pathname} ${query}`;
+  /** @param {(name: string) => boolean} isHidden */
+  function choose(isHidden) {
+    if (query) hiddenByQuery.set(key, isHidden);
+    hide(names.filter(isHidden));
+  }
+  const recalled = names.filter((name) => hiddenByQuery.get(key)?.(name));
+  // By then the chart has all its listeners.
+  if (recalled.length > 0) queueMicrotask(() => hide(recalled));
   for (const { name, displayName, colour, dashes } of entries) {
     const button = Object.assign(document.createElement("button"), { type: "button", title: displayName, ariaPressed: "true" });
     button.innerHTML = '<svg width="24" height="3" aria-hidden="true"><path d="M0 1.5H24" stroke-width="3"/></svg>';
@@ -94,8 +110,9 @@ export function createLegend(chart, host, option) {
     button.addEventListener("click", ({ shiftKey, ctrlKey, metaKey }) => {
       const isShown = !hidden.includes(name);
       const isIsolated = isShown && hidden.length === names.length - 1;
-      if (shiftKey || ctrlKey || metaKey) hide(isShown ? [...hidden, name] : hidden.filter((other) => other !== name));
-      else hide(isIsolated ? [] : names.filter((other) => other !== name));
+      const toggled = isShown ? [...hidden, name] : hidden.filter((other) => other !== name);
+      if (shiftKey || ctrlKey || metaKey) choose((other) => toggled.includes(other));
+      else choose((other) => !isIsolated && other !== name);
     });
     for (const type of ["pointerenter", "focus"]) button.addEventListener(type, () => highlight(button.ariaPressed === "true" ? name : undefined));
     for (const type of ["pointerleave", "blur"]) button.addEventListener(type, () => highlight());

@@ -6,6 +6,8 @@ use crate::api::write::RunQuery;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
 use crate::ui::submission::Submission;
+use evidence::import::paste::is_filled_from;
+use evidence::query::Query;
 use ledger::id::{EvidenceId, QuestionId};
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
@@ -33,6 +35,12 @@ pub(crate) fn parse_results(search: &str) -> Vec<Option<EvidenceId>> {
         }
     }
     if results.len() > 1 { results } else { Vec::new() }
+}
+
+/// The text in a query string from which `sent` was made. It still has Grafana's variables.
+pub(crate) fn find_typed_text(search: &str, sent: &Query) -> Option<String> {
+    let names = ["text"].into_iter().chain(TEXT_PARAMS);
+    names.filter_map(|name| find_param(search, name)).find(|text| is_filled_from(sent, text))
 }
 
 /// One run of all the queries.

@@ -6,7 +6,7 @@ use super::browse::BrowseMenu;
 use super::builder::render_builder;
 use super::form::{QueryControls, QueryText, Syntax};
 use super::metric_browser::MetricBrowser;
-use super::options::EditorOptions;
+use super::options::{EditorOptions, render_instant};
 use super::paste::QueryImport;
 use super::purpose::Purpose;
 use super::refusal::NotSent;
@@ -82,8 +82,7 @@ pub(crate) fn QueryEditor(
     follow_question(draft, purpose.offered, windows);
     run_if_requested(run, draft, question);
     save_unsent_input(form, format!("inquest:form:{slug}:run-{stream}"), successes);
-    let sent_text = StoredValue::new(String::new());
-    let on_range = use_context::<Reruns>().map(|reruns| reruns.connect(draft, sent_text));
+    let on_range = use_context::<Reruns>().map(|reruns| reruns.connect(draft));
     effect(move |_| {
         if successes.get() > 0 {
             if let Some(Ok(RunStarted::InLine { evidence, .. })) = run.value.get_untracked() {
@@ -115,10 +114,9 @@ pub(crate) fn QueryEditor(
         view! { <PlanPreview source language draft prediction/> }.into_any()
     };
     let busy = move || run.pending.get().then_some("true");
-    let submit = move |event: SubmitEvent| {
-        sent_text.set_value(draft.text.get_untracked());
-        run.submit(&event);
-    };
+    let submit = move |event: SubmitEvent| run.submit(&event);
+    let instant = move || language.get().filter(Language::has_step).map(|_| render_instant(draft));
+    let beside_range = Some(instant.into_any());
     view! {
         <Show when=move || is_importing.get()><QueryImport draft source on_read/></Show>
         <div class="card query-form">
@@ -136,7 +134,7 @@ pub(crate) fn QueryEditor(
                 <input type="hidden" name="command_id" value=command/>
                 {render_redaction_count()}
                 {purpose.render(draft.text)}
-                <QueryControls text range on_range run_button added_boxes>
+                <QueryControls text range beside_range on_range run_button added_boxes>
                     <EditorOptions source language draft prediction hypothesis/>
                     <BrowseMenu source shows_metrics=is_browsing shows_import=is_importing/>
                     {added.map(render_add_button)} {builder} {children.map(|children| children())}

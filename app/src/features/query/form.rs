@@ -22,6 +22,7 @@ pub(crate) fn QueryControls(
     /// Has the time range, if the query needs one.
     #[prop(optional_no_strip, into)]
     range: Option<Draft>,
+    #[prop(optional_no_strip)] beside_range: Option<AnyView>,
     /// Called when one of the listed ranges has been chosen.
     #[prop(optional_no_strip)]
     on_range: Option<Callback<()>>,
@@ -36,6 +37,7 @@ pub(crate) fn QueryControls(
         <div class="query-row">
             {text}
             {range.map(|draft| view! { <TimeRangePicker from=draft.from to=draft.to on_choose=on_range/> })}
+            {beside_range}
             <button type="submit" class="button primary" node_ref=run_button>{icon(Icon::Play)} "Run"</button>
         </div>
         {added_boxes}

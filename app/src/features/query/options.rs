@@ -46,11 +46,26 @@ pub(super) fn EditorOptions(
 
 #[component]
 fn StepField(draft: Draft) -> impl IntoView {
-    let steps = ["15s", "1m", "5m", "1h", INSTANT].map(|step| view! { <option value=step/> });
+    let steps = ["15s", "1m", "5m", "1h"].map(|step| view! { <option value=step/> });
     view! {
         <OptionField name="step" label="Step" value=draft.step placeholder="Auto" list="steps"/>
         <datalist id="steps">{steps}</datalist>
     }
+}
+
+/// Asks for one value at the end of the time range. The form sends that as its step.
+pub(super) fn render_instant(draft: Draft) -> AnyView {
+    let is_instant = move || draft.step.read().trim() == INSTANT;
+    let toggle = move |event| {
+        draft.step.set(if event_target_checked(&event) { INSTANT } else { "" }.to_owned());
+    };
+    view! {
+        <label class="choice needs-script" title="One value at the end of the time range">
+            <input type="checkbox" checked=untrack(is_instant) prop:checked=is_instant on:change=toggle/>
+            "Instant"
+        </label>
+    }
+    .into_any()
 }
 
 /// The fields of the chosen language.

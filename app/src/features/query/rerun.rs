@@ -3,7 +3,7 @@
 //! A drag or a choice of range is too slight a gesture to take over a stream, or to reach a source
 //! that is protected. In those cases it only sets the range, and Run sends the query.
 
-use super::added::AddedQueries;
+use super::added::{AddedQueries, find_typed_text};
 use super::examples::submit_editor;
 use crate::api::codec::from_json;
 use crate::api::streams::StreamData;
@@ -12,12 +12,14 @@ use crate::ui::query_fields::{Draft, Fields, format_field_time};
 use crate::ui::query_string::with_param;
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
+use evidence::import::paste::is_filled_from;
 use evidence::query::Query;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::event::SourceMode;
 use leptos::prelude::*;
 use leptos::web_sys::Event;
+use leptos_router::hooks::use_location;
 use serde::Deserialize;
 use service_types::plan::{Plan, Step, choose_step};
 use service_types::records::SourceDescription;
@@ -33,6 +35,8 @@ const DRAG_EVENT: &str = "inquest:drag";
 struct Shown {
     id: EvidenceId,
     query: Query,
+    /// The query as it was typed, as far as this page knows.
+    text: String,
 }
 
 /// The part of a chart's `data-view` that says what is in sight.
@@ -58,11 +62,18 @@ impl Reruns {
         restriction: Memo<SourceRestriction>,
     ) {
         let stream = expect_context::<StreamContext>();
-        let shown = Memo::new(move |_| {
+        let search = use_location().search;
+        let shown = Memo::new(move |previous: Option<&Option<Shown>>| {
             let data = data.read();
             let (record, _) = data.expanded.as_ref()?;
             let EvidenceBody::Run(run) = &record.body else { return None };
-            Some(Shown { id: record.id, query: run.query.clone() })
+            let query = run.query.clone();
+            // A link within the page may have taken the text out of the URL.
+            let earlier = previous.and_then(Option::as_ref).map(|shown| shown.text.clone());
+            let text = find_typed_text(&search.read(), &query)
+                .or(earlier.filter(|text| is_filled_from(&query, text)))
+                .unwrap_or_else(|| query.ask.entered_text().into_owned());
+            Some(Shown { id: record.id, query, text })
         });
         let is_allowed = Memo::new(move |_| {
             let is_open = source.with(|source| !source.recording && !source.is_limited_to_groups);
@@ -77,27 +88,32 @@ impl Reruns {
         self.is_allowed.get()
     }
 
-    /// Connects the query editor to the chart beneath it. `sent_text` is what the editor last sent,
-    /// which can differ from the stored query. Returns what to call when a range has been chosen.
-    pub(super) fn connect(self, draft: Draft, sent_text: StoredValue<String>) -> Callback<()> {
+    /// The query of the result beneath the box, with the variables that it was typed with.
+    pub(crate) fn typed_text(self) -> Option<String> {
+        Some(self.shown.read().as_ref()?.text.clone())
+    }
+
+    /// Connects the query editor to the chart beneath it. Returns what to call when a range has been
+    /// chosen.
+    pub(super) fn connect(self, draft: Draft) -> Callback<()> {
         effect(move |_| {
             let listener = window_event_listener_untyped(DRAG_EVENT, move |event| {
-                untrack(|| self.follow_drag(&event, draft, &sent_text.get_value()));
+                untrack(|| self.follow_drag(&event, draft));
             });
             on_cleanup(move || listener.remove());
         });
         Callback::new(move |()| untrack(|| self.follow_choice(draft)))
     }
 
-    fn follow_drag(self, event: &Event, draft: Draft, sent_text: &str) {
+    fn follow_drag(self, event: &Event, draft: Draft) {
         let Some(shown) = self.shown.get() else { return };
         let Some(window) = read_dragged_window(event, shown.id) else { return };
-        let fields = self.to_fields(&shown.query);
+        let fields = self.to_fields(&shown);
         link_current_entry(shown.id, Some(&fields));
         let typed = draft.text.get();
         // An unfinished query must neither be sent nor be overwritten.
-        let is_unedited = ["", sent_text.trim(), fields.text.trim()].contains(&typed.trim())
-            && !self.added.is_edited();
+        let is_unedited =
+            ["", fields.text.trim()].contains(&typed.trim()) && !self.added.is_edited();
         let has_finer_points = shown
             .query
             .ask
@@ -118,7 +134,7 @@ impl Reruns {
             return;
         }
         if let Some(shown) = self.shown.get() {
-            let fields = self.to_fields(&shown.query);
+            let fields = self.to_fields(&shown);
             // A step that suited the old range by default may be far too fine for the new one.
             if fields.step.is_empty() && draft.step.get() == Fields::of(&shown.query).step {
                 draft.step.set(String::new());
@@ -129,7 +145,7 @@ impl Reruns {
         submit_editor();
     }
 
-    /// Lets Back return to the shown result. Call it before the log explorer searches another range.
+    /// Lets Back return to the shown result. Call it before the log explorer changes its range or its filters.
     pub(crate) fn keep_search(self) {
         if let Some(shown) = self.shown.get_untracked() {
             link_current_entry(shown.id, None);
@@ -137,9 +153,9 @@ impl Reruns {
         }
     }
 
-    /// The fields that repeat `query`, without a step that is the automatic one anyway.
-    fn to_fields(self, query: &Query) -> Fields {
-        let mut fields = Fields::of(query);
+    /// The fields that repeat the query, without a step that is the automatic one anyway.
+    fn to_fields(self, Shown { query, text, .. }: &Shown) -> Fields {
+        let mut fields = Fields { text: text.clone(), ..Fields::of(query) };
         if query.ask.step_secs() == Some(choose_automatic_step(query.window, &self.source.read())) {
             fields.step.clear();
         }

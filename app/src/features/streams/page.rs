@@ -336,7 +336,11 @@ fn render_expanded(
             selected.set(Some(id));
         }
     };
-    Some(view! { <div on:focusin=keep><ResultCard record title links/></div> }.into_any())
+    let reruns = use_context::<Reruns>();
+    let typed = move || reruns?.typed_text();
+    let card =
+        view! { <div data-query=typed on:focusin=keep><ResultCard record title links/></div> };
+    Some(card.into_any())
 }
 
 /// Connects the query editor to the URL.

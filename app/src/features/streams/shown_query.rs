@@ -1,6 +1,7 @@
 //! Keeps the query of the result that is shown in the query box.
 
 use crate::api::streams::StreamData;
+use crate::features::query::rerun::Reruns;
 use crate::ui::dom::find;
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;
@@ -24,13 +25,13 @@ impl ShownQuery {
         data: Memo<StreamData>,
         source: Memo<SourceDescription>,
     ) -> Memo<Option<Self>> {
-        let search = use_location().search;
+        let (search, reruns) = (use_location().search, expect_context::<Reruns>());
         Memo::new(move |_| {
             let (data, source) = (data.read(), source.read());
             let (record, _) = data.expanded.as_ref()?;
             let EvidenceBody::Run(run) = &record.body else { return None };
             let is_chosen = find_param(&search.read(), "e") == Some(record.id.to_string());
-            let mut fields = Fields::of(&run.query);
+            let mut fields = Fields { text: reruns.typed_text()?, ..Fields::of(&run.query) };
             source.descriptor().find_language(&fields.language)?;
             // The next query should reach the present, which a recording cannot do.
             if !is_chosen && !source.recording {

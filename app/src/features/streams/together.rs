@@ -7,6 +7,7 @@ use crate::features::evidence::card::ResultCard;
 use crate::features::evidence::details::find_run;
 use crate::features::evidence::result::has_result;
 use crate::features::findings::quick_form::{FindingForm, suggest_question};
+use crate::features::query::added::find_typed_text;
 use crate::live::{LoadedIncident, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::item::context::can_write;
@@ -17,6 +18,7 @@ use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use ledger::id::{ActorId, EvidenceId, StreamKey};
 use leptos::prelude::*;
+use leptos_router::hooks::use_location;
 use service_types::results::ResultLinks;
 use views::evidence::{EvidencePage, evidence_card};
 
@@ -100,8 +102,10 @@ fn render_panel(initial: Panel, panels: Memo<Vec<Panel>>) -> AnyView {
     let record = Memo::new(move |_| panel.read().record.clone());
     let title = Memo::new(move |_| panel.read().title.clone());
     let links = Signal::derive(move || panel.read().links.clone());
+    let search = use_location().search;
+    let typed = move || find_typed_text(&search.read(), &find_run(&record.read())?.query);
     view! {
-        <div class="result-panel">
+        <div class="result-panel" data-query=typed>
             <p class="panel-query">
                 <b>{format!("Query {number}")}</b> " " <code>{move || panel.read().text.clone()}</code>
             </p>

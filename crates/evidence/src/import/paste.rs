@@ -21,7 +21,7 @@ mod times;
 pub use alert::{
     FiringAlert, parse_severity, rank_severity, read_alert, remove_raw_values, title_alerts,
 };
-pub use grafana::variables::fill_intervals;
+pub use grafana::variables::{fill_intervals, is_filled_from};
 pub use hints::{find_kql_hint, find_lucene_hint, find_syntax_hint};
 pub use kql::{build_kql_search, is_distinctly_kql, translate_kql};
 

@@ -22,6 +22,23 @@ fn min_step_is_a_lower_bound_and_replaces_the_scrape_interval() {
 }
 
 #[test]
+fn a_sent_query_is_recognized_by_its_text_with_variables() {
+    let (_, query, _) = query(&build_url("now-1h", json!([{ "expr": "up" }])));
+    for (typed, sent, expected) in [
+        ("rate(x[$__rate_interval])", "rate(x[2m15s])", true),
+        ("rate(x[${__range_s}s]) * $__interval_ms", "rate(x[3600s]) * 15000", true),
+        ("rate(x{a=\"$a\"}[$__interval])\n> 1", "rate(x{a=\"$a\"}[1m])\r\n> 1", true),
+        ("rate(x{a=\"$a\"}[$__interval])", "rate(x{a=\"b\"}[1m])", false),
+        ("rate(x[$__rate_interval])", "rate(y[1m])", false),
+        ("rate(x[$__rate_interval])", "rate(x[1m]) > 1", false),
+        ("rate(x[5m])", "rate(x[1m])", false),
+    ] {
+        let sent = Query { ask: QuerySpec::promql_range(sent, 60), window: query.window };
+        assert_eq!(evidence::import::paste::is_filled_from(&sent, typed), expected, "{typed}");
+    }
+}
+
+#[test]
 fn capture_groups_are_not_variables() {
     let expr = r#"label_replace(up, "a", "${1}-$2-$port", "instance", "(.)(.*):(?P<port>.*)$")"#;
     assert_eq!(query(&build_url("now-1h", json!([{ "expr": expr }]))).1.ask.text(), expr);

@@ -1,8 +1,8 @@
 //! Grafana's template variables: `$name`, `${name}`, `${name:format}` and `[[name]]`.
 
 use crate::import::paste::{DEFAULT_POINTS, Result};
-use crate::query::MAX_QUERY_CHARS;
 use crate::query::scanner::{self, TokenKind};
+use crate::query::{MAX_QUERY_CHARS, Query};
 use crate::time::{Micros, Window, default_step, duration_text};
 use std::ops::Range;
 
@@ -144,6 +144,24 @@ pub fn fill_intervals(
         }
     }
     filled
+}
+
+/// Whether `sent` is the PromQL `typed` after [`fill_intervals`]. Any value counts for a variable,
+/// because a query does not record its scrape interval. Line breaks may have either form.
+pub fn is_filled_from(sent: &Query, typed: &str) -> bool {
+    let intervals = Intervals::new(sent.window, sent.ask.step_secs(), DEFAULT_SCRAPE_SECS);
+    let [text, typed] = [sent.ask.text(), typed].map(|text| text.trim().replace("\r\n", "\n"));
+    let (mut rest, mut compared) = (text.as_str(), 0);
+    for variable in list_promql_variables(&typed) {
+        let Some(value) = intervals.find_value(&variable) else { continue };
+        let before = typed.get(compared..variable.start).unwrap_or_default();
+        let Some(filled) = rest.strip_prefix(before) else { return false };
+        let has_unit = value.ends_with(char::is_alphabetic);
+        rest = filled
+            .trim_start_matches(|char: char| char.is_numeric() || has_unit && char.is_alphabetic());
+        compared = variable.span().end;
+    }
+    sent.ask.is_promql() && typed.get(compared..) == Some(rest)
 }
 
 /// Replaces the `variables` of a query from a URL. One that has no value is an error.
