@@ -326,7 +326,7 @@ mod tests {
 
     #[test]
     fn a_semicolon_starts_a_sentence_only_with_its_option() {
-        let read = |markdown| Figure::parse(markdown).map(|it| (it.caption, it.sentence));
+        let read = |markdown| Figure::parse(markdown).map(|shown| (shown.caption, shown.sentence));
         assert_eq!(read("![a; b](E-1)"), Some(("a; b".to_owned(), None)));
         let sentence = Some("b; c".to_owned());
         assert_eq!(read("![a; b; c](E-1?sentence=own)"), Some(("a".to_owned(), sentence)));
