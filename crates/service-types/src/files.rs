@@ -21,6 +21,8 @@ pub struct FileReport {
     pub warnings: Vec<String>,
     pub sections: Vec<FileSection>,
     pub has_text: bool,
+    /// False for a chat or a table whose citations count its entries.
+    pub cites_lines: bool,
     pub settings: FileSettings,
     /// The name and label of each kind that can be chosen.
     pub kinds: Vec<(String, String)>,

@@ -56,9 +56,7 @@ pub(crate) fn FileView(
     let (is_exploring, cited) = (RwSignal::new(false), use_cited_line());
     let viewer = move || {
         let is_wanted = !compact || is_in_drawer() && cited.get().is_some();
-        // Citations of a chat or table count its entries, not its lines.
-        let cites_lines =
-            report.get().filter(|report| report.has_text && is_wanted)?.kind != "entries";
+        let cites_lines = report.get().filter(|report| report.has_text && is_wanted)?.cites_lines;
         Some(view! { <TextViewer evidence cite cites_lines/> })
     };
     let error = move || {

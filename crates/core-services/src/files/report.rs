@@ -3,7 +3,7 @@
 use super::Corrections;
 use evidence::time::{Micros, duration_text};
 use file_readers::files::readers::READERS;
-use file_readers::{FileAnalysis, Histogram, Section};
+use file_readers::{FileAnalysis, Histogram, Report, Section};
 use ledger::model::state::{Evidence, State};
 use service_types::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use std::collections::BTreeMap;
@@ -30,6 +30,7 @@ pub(super) fn build(state: &State, record: &Evidence, analysis: &FileAnalysis) -
         warnings: analysis.warnings.clone(),
         sections: analysis.build_sections().into_iter().map(convert_section).collect(),
         has_text: input.lines > 0,
+        cites_lines: !matches!(&analysis.report, Report::Entries(entries) if !entries.cites_lines),
         settings: FileSettings {
             kind,
             zone,

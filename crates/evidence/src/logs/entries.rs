@@ -15,6 +15,7 @@ mod pairs;
 mod record;
 mod short_date;
 mod table;
+mod time_column;
 mod timestamp;
 
 pub(crate) use document::message_of;
@@ -161,10 +162,11 @@ impl Entry {
 type Reader = fn(&str, TimestampParser, &mut Collector<'_>) -> Option<()>;
 
 /// The formats with their units, in the order in which they are tried.
-const READERS: [(&str, &str, Reader); 5] = [
+const READERS: [(&str, &str, Reader); 6] = [
     ("log", "line", log::read_json),
     ("chat export or list", "message", json::read),
-    ("CSV", "row", table::read),
+    (table::FORM, "row", table::read_by_names),
+    (table::FORM, "line", table::read_by_values),
     ("invalid JSON", "line", log::report_invalid_json),
     ("log", "line", log::read),
 ];

@@ -60,3 +60,34 @@ fn the_number_of_an_entry_counts_rules_and_blank_rows() {
     assert_eq!(read.entries.iter().map(|entry| entry.index).collect::<Vec<_>>(), [2, 4]);
     assert_eq!(read.left_out, 0);
 }
+
+/// 1 January 2027.
+const RECORDED: Micros = Micros(1_798_761_600_000_000);
+
+#[test]
+fn a_time_column_is_known_by_its_values_and_its_rows_are_cited_by_line() {
+    let histogram = include_str!("../../../../tests/samples/inputs/histogram.csv");
+    for (text, lines) in [
+        (histogram, [2, 3]),
+        ("\nFehler,\nZeit,Anzahl\n14.12.2026 09:00,4\n\n14.12.2026 10:00,31\n", [3, 5]),
+        ("Datum;Uhrzeit;Anzahl\n14.12.2026;09:00;4\n14.12.2026;10:00;31\n", [2, 3]),
+        ("bucket\tcount\n1797238800000\t4\n1797242400000\t31\n", [2, 3]),
+        (",writes\n2026-12-14 09:00:00,950 ops/s\n2026-12-14 10:00:00,120 ops/s\n", [2, 3]),
+    ] {
+        let read = entries(text, RECORDED).expect(text);
+        assert_eq!((read.form, read.left_out), ("CSV", 0), "{text}");
+        let found: Vec<_> = read.entries.iter().map(|row| (row.index, row.at.secs())).collect();
+        assert_eq!(found, [(lines[0], 1_797_238_800), (lines[1], 1_797_242_400)], "{text}");
+    }
+}
+
+#[test]
+fn a_log_with_separators_is_no_table() {
+    for text in [
+        "Packer, build 7\n2026-12-14 09:00:00,123 INFO Started\n2026-12-14 09:00:01,500 WARN Slow\n",
+        "\tat Packer.run\n2026-12-14T09:00:00Z\tStarted\n2026-12-14T09:00:01Z\tSlow\n",
+        "2026-12-14 09:00:00 INFO Jobs:\njob,due\npack,2026-12-15 09:00\nship,2026-12-15 10:00\n",
+    ] {
+        assert_eq!(entries(text, RECORDED).expect(text).form, "log", "{text}");
+    }
+}

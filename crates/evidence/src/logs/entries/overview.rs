@@ -1,6 +1,6 @@
 //! Totals over entries, gathered without keeping them.
 
-use super::{Entry, Timestamp};
+use super::{Entry, Timestamp, table};
 use crate::display::format_count;
 use crate::formats::skipped::Skipped;
 use crate::time::Micros;
@@ -48,6 +48,10 @@ impl Overview {
         self.span = Some((first.min(entry.at), last.max(entry.at)));
         self.count += 1;
         self.zoned &= !entry.local;
+    }
+
+    pub fn is_table(&self) -> bool {
+        self.form == table::FORM
     }
 
     /// States the number of entries, their time span and their zone.

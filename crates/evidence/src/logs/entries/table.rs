@@ -1,12 +1,21 @@
-//! Reads entries from a delimited table whose header names a column of times.
+//! Reads entries from a delimited table with a column of times.
+//!
+//! The column is known by a usual name, or else by its values. Stored citations count the rows of
+//! the first kind of table and the lines of the second, so a name that is added would move them.
 
 use super::overview::Collector;
-use super::timestamp::{Timestamp, TimestampParser};
-use super::{Entry, sanitize_url, shorten};
-use crate::formats::text_table::{Format, list_rows};
+use super::time_column::{Sample, TimeColumn};
+use super::timestamp::{Timestamp, TimestampParser, take_sample};
+use super::{Entry, LogTimeParser, sanitize_url, shorten};
+use crate::formats::text_table::{Format, Row, list_rows};
 use crate::time::{Zone, read_offset, written};
 use csv::StringRecord;
 
+pub(super) const FORM: &str = "CSV";
+/// Among separators that give equally many columns, the last wins.
+const SEPARATORS: [u8; 4] = *b"|\t;,";
+/// This many rows show which column holds times.
+const SAMPLE_ROWS: usize = 50;
 /// A longer line, such as compact JSON, would become millions of column names.
 const MAX_HEADER_BYTES: usize = 64 * 1024;
 /// How far down the header may be, below titles and notes.
@@ -72,11 +81,56 @@ const TEXTS: &[&str] = &[
 const AUTHORS: &[&str] = &["author", "who", "user", "by", "from", "owner", "name"];
 const LINKS: &[&str] = &["link", "url", "permalink", "address"];
 
-pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>) -> Option<()> {
-    let (columns, body) = find_header(text, parser)?;
+pub(super) fn read_by_names(
+    text: &str,
+    parser: TimestampParser,
+    out: &mut Collector<'_>,
+) -> Option<()> {
+    let (columns, body) = list_starts(text).find_map(|body| {
+        let find = |header: &StringRecord, _: &Format| {
+            let day = find_name(header, DAYS);
+            Some(TimeColumn { start: find_name(header, TIMES).or(day)?, day })
+        };
+        Some((Columns::parse(body, parser, find)?, body))
+    })?;
     // Citations count the rows without content too.
-    let rows = (0..).zip(list_rows(body, &columns.format)).skip(1);
-    for (index, row) in rows.filter(|(_, row)| row.has_content()) {
+    read_rows(&columns, (0..).zip(list_rows(body, &columns.format)), parser, out)
+}
+
+pub(super) fn read_by_values(
+    text: &str,
+    parser: TimestampParser,
+    out: &mut Collector<'_>,
+) -> Option<()> {
+    let mut timed_lines = 0;
+    // A title may say when the table was exported, but a log that quotes a table remains a log.
+    let is_above_log = |body: &&str| {
+        let line = body.lines().next().unwrap_or_default();
+        timed_lines += usize::from(LogTimeParser(parser).parse(line).is_some());
+        timed_lines <= 1 && !parser.starts_like_time(line)
+    };
+    let (columns, body) = list_starts(text).take_while(is_above_log).find_map(|body| {
+        let find = |header: &StringRecord, format: &Format| {
+            let rows = list_rows(take_sample(body), format).skip(1).filter(Row::has_content);
+            let rows: Vec<Row> = rows.take(SAMPLE_ROWS).collect();
+            Sample { header, rows: &rows, format }.find_time_column(parser)
+        };
+        Some((Columns::parse(body, parser, find)?, body))
+    })?;
+    // Citations count from the first line that is not blank.
+    let header_line = text.strip_suffix(body)?.trim_start().matches('\n').count() as u64 + 1;
+    let number = |row: Row| (u32::try_from(header_line + row.lines_above).unwrap_or(u32::MAX), row);
+    read_rows(&columns, list_rows(body, &columns.format).map(number), parser, out)
+}
+
+/// `rows` start with the header, and each has the number by which it is cited.
+fn read_rows(
+    columns: &Columns,
+    rows: impl Iterator<Item = (u32, Row)>,
+    parser: TimestampParser,
+    out: &mut Collector<'_>,
+) -> Option<()> {
+    for (index, row) in rows.skip(1).filter(|(_, row)| row.has_content()) {
         match columns.parse_row(&row.cells, parser) {
             Ok((timestamp, entry)) => out.add(timestamp, Entry { index, ..entry }),
             Err(reason) => out.skip(index, reason),
@@ -89,16 +143,12 @@ pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>)
     (is_empty || out.overview.count > 0).then_some(())
 }
 
-/// Returns the columns and the text from the header on.
-fn find_header(text: &str, parser: TimestampParser) -> Option<(Columns, &str)> {
-    let mut end = 0;
-    text.split_inclusive('\n').take(MAX_TITLE_LINES).find_map(|line| {
-        let body = text.get(end..)?;
-        end += line.len();
-        let line = Some(line).filter(|line| line.len() <= MAX_HEADER_BYTES)?;
-        let candidates =
-            b"|\t;,".iter().filter_map(|separator| Columns::parse(line, *separator, parser));
-        Some((candidates.max_by_key(|columns| columns.names.len())?, body))
+/// The text from each line on that may be the header.
+fn list_starts(text: &str) -> impl Iterator<Item = &str> {
+    text.split_inclusive('\n').take(MAX_TITLE_LINES).scan(0, move |start: &mut usize, line| {
+        let body = text.get(*start..)?;
+        *start += line.len();
+        Some(body)
     })
 }
 
@@ -118,31 +168,43 @@ struct Columns {
 }
 
 impl Columns {
-    fn parse(line: &str, separator: u8, parser: TimestampParser) -> Option<Self> {
-        let format = Format::Delimited(separator);
-        let header = list_rows(line, &format).next()?.cells;
-        // `Date,2026-09-10` is a note above the table.
-        if header.len() < 2 || header.iter().any(|cell| parser.starts_like_time(cell)) {
-            return None;
-        }
-        let (keys, zones): (Vec<String>, Vec<String>) = header.iter().map(split_header).unzip();
-        let find = |known: &[&str]| {
-            known.iter().find_map(|known| keys.iter().position(|key| key == known))
+    /// Reads the first line of `body` as a header, with the separator that gives the most columns.
+    fn parse(
+        body: &str,
+        parser: TimestampParser,
+        find_time: impl Fn(&StringRecord, &Format) -> Option<TimeColumn>,
+    ) -> Option<Self> {
+        let line =
+            body.split_inclusive('\n').next().filter(|line| line.len() <= MAX_HEADER_BYTES)?;
+        let parse_with = |separator: u8| {
+            let format = Format::Delimited(separator);
+            let header = list_rows(line, &format).next()?.cells;
+            // `Date,2026-09-10` is a note above the table.
+            if header.len() < 2 || header.iter().any(|cell| parser.starts_like_time(cell)) {
+                return None;
+            }
+            let time = find_time(&header, &format)?;
+            Self::new(&header, format, &time)
         };
-        let start = find(TIMES).or(find(DAYS))?;
+        let separators = SEPARATORS.into_iter().filter(|byte| line.as_bytes().contains(byte));
+        separators.filter_map(parse_with).max_by_key(|columns| columns.names.len())
+    }
+
+    fn new(header: &StringRecord, format: Format, time: &TimeColumn) -> Option<Self> {
         let name =
             |cell: &str| cell.split('(').next().unwrap_or_default().trim().to_ascii_lowercase();
+        let (_, zone) = split_header(header.get(time.start)?);
         Some(Self {
             format,
             names: header.iter().map(name).collect(),
-            zone: zones.get(start)?.clone(),
-            zone_column: find(&["timezone", "tz"]),
-            start,
-            day: find(DAYS),
-            end: find(ENDS),
-            text: find(TEXTS),
-            author: find(AUTHORS),
-            link: find(LINKS),
+            zone,
+            zone_column: find_name(header, &["timezone", "tz"]),
+            start: time.start,
+            day: time.day,
+            end: find_name(header, ENDS),
+            text: find_name(header, TEXTS),
+            author: find_name(header, AUTHORS),
+            link: find_name(header, LINKS),
         })
     }
 
@@ -182,6 +244,24 @@ impl Columns {
         let (who, link) = (shorten(cell(self.author)), sanitize_url(cell(self.link)));
         Ok((timestamp, Entry { until, text, who, link, ..timestamp.to_entry() }))
     }
+}
+
+/// The position of the column with the earliest of the `known` names.
+fn find_name(header: &StringRecord, known: &[&str]) -> Option<usize> {
+    let keys: Vec<String> = header.iter().map(|name| split_header(name).0).collect();
+    known.iter().find_map(|known| keys.iter().position(|key| key == known))
+}
+
+/// Whether the whole name is a usual one of a time.
+pub(super) fn is_time_name(name: &str) -> bool {
+    let (key, _) = split_header(name);
+    [TIMES, DAYS, ENDS].iter().any(|known| known.contains(&key.as_str()))
+}
+
+/// Whether a word of the name is, as in `updated_at`.
+pub(super) fn mentions_time(name: &str) -> bool {
+    let mut words = name.split(|letter: char| !letter.is_alphabetic());
+    words.any(|word| TIMES.iter().any(|known| known.eq_ignore_ascii_case(word)))
 }
 
 /// Splits `Created At (UTC)` or `created_at_utc` into the key `createdat` and a zone.

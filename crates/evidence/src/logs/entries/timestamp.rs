@@ -89,6 +89,11 @@ impl TimestampParser {
         Self { latest: to_latest_day(latest), ..self }
     }
 
+    /// No time that was written before the recording is later, in any zone.
+    pub fn end_of_latest_day(self) -> Micros {
+        Timestamp::local(self.latest, NaiveTime::MIN, 1).at.plus_secs(86_400)
+    }
+
     /// Says how dates with a two-digit year were read, if there is another way.
     pub fn describe_ambiguous_date(self) -> Option<String> {
         self.short_dates?.describe_ambiguity()
