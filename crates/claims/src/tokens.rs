@@ -318,6 +318,10 @@ fn read_unit(text: &str) -> Option<(Unit, &str)> {
         return Some((Unit::POINT, rest.strip_prefix('s').unwrap_or(rest)));
     }
     let (word, rest) = split_letters(after_gap);
+    let after_rate = rest.strip_prefix('/').map_or(rest, |time| split_letters(time).1);
+    if let Some(unit) = after_gap.strip_suffix(after_rate).and_then(Unit::parse_bit_rate) {
+        return Some((unit, after_rate));
+    }
     // In `5 min=3` and `5 h2`, the word is the name of something else.
     let is_name = after_gap.len() < text.len()
         && rest.starts_with(|letter: char| letter == '=' || is_in_word(letter));

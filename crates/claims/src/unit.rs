@@ -141,6 +141,16 @@ impl Unit {
         })
     }
 
+    /// Reads a unit such as `Mb/s` or `kbps`. Like any throughput, it is compared as a size.
+    pub(crate) fn parse_bit_rate(text: &str) -> Option<Self> {
+        let units::Unit { scale, suffix, .. } = units::Unit::parse(text)?;
+        Some(Self::new(Dimension::Size, scale, suffix)).filter(|unit| unit.is_bit_rate())
+    }
+
+    pub fn is_bit_rate(self) -> bool {
+        self.symbol.ends_with("b/s")
+    }
+
     /// The rate of one event in this unit of time.
     pub fn per(self) -> Option<Self> {
         let symbol = match self.symbol {
@@ -155,6 +165,11 @@ impl Unit {
 
     /// Infers the unit from a name such as `total_ms`, `waitMillis`, `Errors (%)` or `req/s`.
     pub fn of_name(name: &str) -> Self {
+        // Only its case tells `Mb/s` from `MB/s`, and the words below lose that.
+        let bracketed = name.strip_suffix(')').and_then(|bare| bare.rsplit('(').next());
+        if let Some(unit) = bracketed.and_then(Self::parse_bit_rate) {
+            return unit;
+        }
         let words = split_name(name);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let is_in_brackets = name.ends_with([')', ']']) && !name.contains('_');

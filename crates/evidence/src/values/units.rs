@@ -9,8 +9,10 @@
 //! | `5M` | 5,000,000 |
 //! | `5MB` | 5,000,000 bytes |
 //! | `5Mi`, `5MiB` | 5,242,880 bytes |
+//! | `5Mb/s`, `5Mbps` | 625,000 bytes per second |
 
 pub const NANOS_PER_SEC: f64 = 1e9;
+pub const BITS_PER_BYTE: f64 = 8.0;
 const KIBI: f64 = 1_024.0;
 
 /// What a unit measures. Only units of one dimension can be converted into each other.
@@ -51,6 +53,7 @@ impl Unit {
     pub fn parse(word: &str) -> Option<Self> {
         use Dimension::{Currency, Number, Rate, Share, Size, Throughput, Time};
         let unit = Self::new;
+        let bit_rate = |bits: f64, suffix| unit(Throughput, bits / BITS_PER_BYTE, suffix);
         Some(match word {
             "ns" | "nanos" | "nanosecond" | "nanoseconds" => unit(Time, 1.0, " ns"),
             "µs" | "μs" | "us" | "micros" | "microsecond" | "microseconds" => {
@@ -67,20 +70,38 @@ impl Unit {
             "MB" | "mb" => unit(Size, 1e6, " MB"),
             "GB" | "gb" => unit(Size, 1e9, " GB"),
             "TB" | "tb" => unit(Size, 1e12, " TB"),
+            "PB" => unit(Size, 1e15, " PB"),
             "KiB" | "Ki" | "kib" => unit(Size, KIBI, " KiB"),
             "MiB" | "Mi" | "mib" => unit(Size, KIBI * KIBI, " MiB"),
             "GiB" | "Gi" | "gib" => unit(Size, KIBI * KIBI * KIBI, " GiB"),
             "TiB" | "Ti" | "tib" => unit(Size, KIBI * KIBI * KIBI * KIBI, " TiB"),
+            "PiB" => unit(Size, KIBI * KIBI * KIBI * KIBI * KIBI, " PiB"),
 
             "B/s" => unit(Throughput, 1.0, " B/s"),
             "kB/s" | "KB/s" => unit(Throughput, 1e3, " kB/s"),
             "MB/s" => unit(Throughput, 1e6, " MB/s"),
             "GB/s" => unit(Throughput, 1e9, " GB/s"),
+            "TB/s" => unit(Throughput, 1e12, " TB/s"),
             "KiB/s" => unit(Throughput, KIBI, " KiB/s"),
             "MiB/s" => unit(Throughput, KIBI * KIBI, " MiB/s"),
             "GiB/s" => unit(Throughput, KIBI * KIBI * KIBI, " GiB/s"),
+            "TiB/s" => unit(Throughput, KIBI * KIBI * KIBI * KIBI, " TiB/s"),
 
-            "/s" | "req/s" | "ops/s" | "msg/s" => unit(Rate, 1.0, "/s"),
+            "b/s" | "bit/s" | "bps" => bit_rate(1.0, " b/s"),
+            "kb/s" | "Kb/s" | "kbit/s" | "Kbit/s" | "kbps" | "Kbps" => bit_rate(1e3, " kb/s"),
+            "Mb/s" | "Mbit/s" | "Mbps" => bit_rate(1e6, " Mb/s"),
+            "Gb/s" | "Gbit/s" | "Gbps" => bit_rate(1e9, " Gb/s"),
+            "Tb/s" | "Tbit/s" | "Tbps" => bit_rate(1e12, " Tb/s"),
+            "Kib/s" => bit_rate(KIBI, " Kib/s"),
+            "Mib/s" => bit_rate(KIBI * KIBI, " Mib/s"),
+            "Gib/s" => bit_rate(KIBI * KIBI * KIBI, " Gib/s"),
+            "Tib/s" => bit_rate(KIBI * KIBI * KIBI * KIBI, " Tib/s"),
+
+            // Grafana's names for what is counted. Not any word will do, as `km/s` shows.
+            "/s" | "c/s" | "evt/s" | "io/s" | "msg/s" | "ops/s" | "p/s" | "rd/s" | "rec/s"
+            | "req/s" | "rows/s" | "wr/s" => unit(Rate, 1.0, "/s"),
+            "c/m" | "evts/m" | "msgs/m" | "ops/m" | "rd/m" | "rec/m" | "req/m" | "rows/m"
+            | "wr/m" => unit(Rate, 1.0 / 60.0, "/min"),
             "rps" | "qps" | "tps" | "RPS" | "QPS" | "TPS" => unit(Rate, 1.0, "/s"),
             "/min" | "req/min" | "ops/min" | "rpm" | "RPM" => unit(Rate, 1.0 / 60.0, "/min"),
 
@@ -89,6 +110,7 @@ impl Unit {
             "K" | "k" | "thousand" => unit(Number, 1e3, "K"),
             "M" | "Mil" | "million" => unit(Number, 1e6, "M"),
             "G" | "Bil" | "bn" | "billion" => unit(Number, 1e9, "G"),
+            "Tri" | "trillion" => unit(Number, 1e12, "T"),
 
             "$" | "USD" => unit(Currency('$'), 1.0, " $"),
             "€" | "EUR" => unit(Currency('€'), 1.0, " €"),
@@ -101,10 +123,10 @@ impl Unit {
 
     /// Reads the unit of something that must be a duration. Only there are `w` and `y` the week and
     /// the year of Prometheus, because in a name such as `pos_y` they mean something else.
-    fn parse_time(word: &str) -> Option<Self> {
+    pub fn parse_time(word: &str) -> Option<Self> {
         match word {
-            "w" => Some(Self::new(Dimension::Time, 7.0 * 86_400e9, " w")),
-            "y" => Some(Self::new(Dimension::Time, 365.0 * 86_400e9, " y")),
+            "w" | "week" | "weeks" => Some(Self::new(Dimension::Time, 7.0 * 86_400e9, " w")),
+            "y" | "year" | "years" => Some(Self::new(Dimension::Time, 365.0 * 86_400e9, " y")),
             _ => Self::parse(word).filter(|unit| unit.dimension == Dimension::Time),
         }
     }

@@ -104,7 +104,7 @@ fn find_label(table: &InputTable) -> Option<&Column> {
     let candidates = table.columns.iter().filter(|column| {
         matches!(column.kind, ColumnType::Text | ColumnType::Integer)
             && column.name != LINE
-            && !column.holds_unix_times()
+            && !column.may_hold_unix_times()
             && !is_shipper_metadata(&column.name)
             && Some(&column.name) != measure
             && column.list_distinct(MAX_GROUPS).is_some_and(|values| values.len() > 1)

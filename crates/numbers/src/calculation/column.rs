@@ -172,8 +172,9 @@ impl Column {
             || ["spanid", "traceid", "userid", "requestid", "statuscode"].contains(&last.as_str())
     }
 
-    /// Seconds since 1970 could be a size too, so those also need a fitting name.
-    pub(crate) fn holds_unix_times(&self) -> bool {
+    /// Whether the numbers are too likely to be times to serve as an example or a measure. Seconds
+    /// since 1970 could be a size too, so those also need a fitting name.
+    pub(crate) fn may_hold_unix_times(&self) -> bool {
         const WORDS: &str =
             "at created date datetime end epoch start t time timestamp ts unix updated";
         let is_named =

@@ -73,7 +73,7 @@ pub(super) fn read(
     let units: Vec<_> = units.iter().map(parse_unit).collect();
     figures::convert(&mut table, &units, &layout.format);
     settle_totals(&mut table, &totals);
-    table.columns.iter_mut().for_each(|column| dates::convert(column, input));
+    dates::convert(&mut table.columns, input);
     // Drops columns with no name and no values, such as those outside the bars of a Markdown table.
     let mut names = header.iter();
     table.columns.retain(|it| names.next() != Some("") || it.values().next().is_some());

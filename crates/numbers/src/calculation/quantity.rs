@@ -1,10 +1,10 @@
 //! Reads numbers as dashboards and spreadsheets format them, such as `14,300`, `3,2 s` or `1h 5m`.
 //!
-//! A cell is an optional sign, an optional currency, and digits with an optional unit. A duration may
-//! go on with further parts in smaller units. The caller says which mark is the decimal one.
+//! A cell is an optional sign, an optional currency, and digits with an optional multiple and unit. A
+//! duration may go on with further parts in smaller units. The caller says which mark is the decimal one.
 //!
 //! For example, with a decimal comma, `1.234,5 ms` is the number `1234.5` in `ms`. `1h 5m` is added up
-//! in its last unit, to `65` in `m`. Numbers stay text, so that plain ones keep all their digits.
+//! in its last unit, to `65` in `min`. Numbers stay text, so that plain ones keep all their digits.
 
 use evidence::values::statistics::to_number;
 use evidence::values::units::{self, Dimension};
@@ -27,10 +27,18 @@ impl Unit {
     pub const NONE: Self = Self { dimension: Dimension::Number, symbol: "", scale: 1.0 };
 
     pub fn parse(word: &str) -> Option<Self> {
-        let unit = units::Unit::parse(word)?;
+        Some(Self::label(units::Unit::parse(word)?, word))
+    }
+
+    /// Also reads weeks and years, which in a name such as `day_of_week` are no units.
+    pub fn parse_after_number(word: &str) -> Option<Self> {
+        Self::parse(word).or_else(|| Some(Self::label(units::Unit::parse_time(word)?, word)))
+    }
+
+    fn label(unit: units::Unit, word: &str) -> Self {
         // A column of `m` alone may hold thousandths of a core, so it is not relabelled as minutes.
         let symbol = if word == "m" { "m" } else { unit.symbol() };
-        Some(Self { dimension: unit.dimension, symbol, scale: unit.scale })
+        Self { dimension: unit.dimension, symbol, scale: unit.scale }
     }
 
     /// False for a plain number, and for a multiple such as `K`.
@@ -52,10 +60,16 @@ impl Unit {
 pub(super) struct Quantity {
     /// In the notation of SQL.
     pub number: String,
+    /// Such as 1,000 for the `K` of `1.5K ops/s`.
+    pub multiple: f64,
     pub unit: Unit,
 }
 
 impl Quantity {
+    fn new(number: String, unit: Unit) -> Self {
+        Self { number, multiple: 1.0, unit }
+    }
+
     /// `decimal` is the decimal mark: a point or a comma.
     pub fn parse(text: &str, decimal: char) -> Option<Self> {
         if text.len() > MAX_BYTES {
@@ -70,7 +84,7 @@ impl Quantity {
         let (mut quantity, mut rest) = Self::split(amount.trim_start(), decimal)?;
         if amount.len() < text.len() {
             let currency = Unit::parse(text.strip_suffix(amount)?)?;
-            quantity = Self { number: quantity.convert(Unit::NONE)?, unit: currency };
+            quantity = Self::new(quantity.convert(Unit::NONE)?, currency);
         }
         while !rest.is_empty() {
             let (part, after) = Self::split(rest, decimal)?;
@@ -78,8 +92,10 @@ impl Quantity {
                 return None;
             }
             let larger: f64 = quantity.convert(part.unit)?.parse().ok()?;
-            let smaller: f64 = part.number.parse().ok()?;
-            quantity = Self { number: (larger + smaller).to_string(), unit: part.unit };
+            let smaller: f64 = part.convert(part.unit)?.parse().ok()?;
+            // After hours, an `m` can only be minutes.
+            let unit = if part.unit.symbol == "m" { Unit::parse("min")? } else { part.unit };
+            quantity = Self::new((larger + smaller).to_string(), unit);
             rest = after;
         }
         if negative.is_some() {
@@ -98,24 +114,48 @@ impl Quantity {
             rest.strip_prefix(['e', 'E']).filter(|signed| signed.starts_with(['+', '-']))
         {
             number = format!("{number}e{:+}", exponent.parse::<i8>().ok()?);
-            return Some((Self { number, unit: Unit::NONE }, ""));
+            return Some((Self::new(number, Unit::NONE), ""));
         }
         let (word, rest) =
             rest.split_at(rest.find(|letter: char| letter.is_ascii_digit()).unwrap_or(rest.len()));
-        let unit = if word.is_empty() { Unit::NONE } else { Unit::parse(word.trim_end())? };
-        Some((Self { number, unit }, rest))
+        Some((Self::new(number, Unit::NONE).with_suffix(word.trim_end())?, rest))
+    }
+
+    /// Reads what follows the digits: nothing, `ms`, `K`, `K ops/s` or `kp/s`.
+    fn with_suffix(self, suffix: &str) -> Option<Self> {
+        if suffix.is_empty() {
+            return Some(self);
+        }
+        match Unit::parse_after_number(suffix) {
+            Some(unit) if unit.has_dimension() => return Some(Self { unit, ..self }),
+            Some(multiple) => return Some(Self { multiple: multiple.scale, ..self }),
+            None => {}
+        }
+        let spaced = suffix.split_once(char::is_whitespace);
+        let (multiple, unit) = spaced.or_else(|| suffix.split_at_checked(1))?;
+        // Only rates take a multiple without a space, because `Ms` and `Bs` are no durations.
+        let unit = Unit::parse(unit).filter(|unit| {
+            if spaced.is_some() { unit.has_dimension() } else { unit.dimension == Dimension::Rate }
+        })?;
+        let multiple = match multiple {
+            // Before a unit, Grafana writes these for a billion and a trillion.
+            "B" => 1e9,
+            "T" => 1e12,
+            _ => Unit::parse(multiple).filter(|multiple| !multiple.has_dimension())?.scale,
+        };
+        Some(Self { multiple, unit, ..self })
     }
 
     /// The number in another unit; `None` if that has another dimension.
     pub fn convert(&self, unit: Unit) -> Option<String> {
         let value = self.number.parse::<f64>().ok()?;
-        if self.unit == unit || value == 0.0 {
+        if self.unit == unit && self.multiple == 1.0 || value == 0.0 {
             return Some(self.number.clone());
         }
         if self.unit.dimension != unit.dimension {
             return None;
         }
-        Some(to_number(value * self.unit.scale / unit.scale)?.text().to_owned())
+        Some(to_number(value * self.multiple * self.unit.scale / unit.scale)?.text().to_owned())
     }
 }
 
@@ -161,7 +201,11 @@ pub(super) fn looks_like_quantity(text: &str) -> bool {
     let is_counted = text.starts_with(|first: char| first.is_ascii_digit())
         && text.strip_suffix(word).is_some_and(|digits| digits.ends_with(char::is_whitespace))
         && !word.contains(' ');
+    let has_foreign_digits = text
+        .starts_with(|first: char| first.is_numeric() && !first.is_ascii())
+        && !text.contains(char::is_alphabetic);
     is_counted
+        || has_foreign_digits
         || text.parse::<f64>().is_ok() && text.contains(|letter: char| letter.is_ascii_digit())
         || ['.', ','].iter().any(|decimal| Quantity::parse(text, *decimal).is_some())
 }

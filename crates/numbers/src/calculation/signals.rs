@@ -42,7 +42,7 @@ impl InputTable {
         let is_delimited = !self.lines.is_empty();
         let (measures, mut labels): (Vec<_>, Vec<_>) = self.columns.iter().partition(|column| {
             let is_quantity = column.is_numeric() && !column.is_numbering();
-            column.name == main.name || is_delimited && is_quantity && !column.holds_unix_times()
+            column.name == main.name || is_delimited && is_quantity && !column.may_hold_unix_times()
         });
         let has_labels = is_delimited && times.values().collect::<HashSet<_>>().len() < times.len();
         labels.retain(|column| {

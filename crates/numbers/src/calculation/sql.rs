@@ -8,6 +8,7 @@
 
 use super::times;
 use std::collections::{HashMap, HashSet};
+use std::ops::Range;
 
 const COLLATE: &str = " COLLATE [time]";
 /// Where one begins with another, the longer comes first.
@@ -195,6 +196,22 @@ impl<'a> Sql<'a> {
             }
         }
         (start, end)
+    }
+
+    /// The tokens of each two names or calls that are compared, added or subtracted as they are.
+    pub(crate) fn list_operand_pairs(&self) -> impl Iterator<Item = [Range<usize>; 2]> {
+        let skip_operand = move |start: usize| {
+            let name = if self.word(start, 1) == "." { start + 2 } else { start };
+            self.find_closer(name + 1).unwrap_or(name) + 1
+        };
+        (0..self.tokens.len()).filter_map(move |start| {
+            let sign = skip_operand(start);
+            let (operator, end) = (self.word(sign, 0), skip_operand(sign + 1));
+            let is_whole = !matches!(self.word(start, -1), "." | "*" | "/")
+                && !matches!(self.word(end, 0), "*" | "/");
+            let is_pair = is_whole && (is_comparison(operator) || matches!(operator, "+" | "-"));
+            is_pair.then_some([start..sign, sign + 1..end])
+        })
     }
 
     pub(crate) fn find_closer(&self, opener: usize) -> Option<usize> {

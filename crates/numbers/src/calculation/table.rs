@@ -213,7 +213,7 @@ impl InputTable {
     pub(super) fn guess_measure(&self) -> Option<usize> {
         const HINTS: [&str; 7] = ["duration", "latency", "_ms", "time", "value", "lag", "count"];
         let candidates = self.columns.iter().enumerate().filter(|(_, column)| {
-            column.is_numeric() && !column.is_numbering() && !column.holds_unix_times()
+            column.is_numeric() && !column.is_numbering() && !column.may_hold_unix_times()
         });
         let rank = |column: &Column| {
             (

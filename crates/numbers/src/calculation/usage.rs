@@ -1,4 +1,5 @@
-//! Warns where SQL would treat text as a number or a time, and carries units into its result.
+//! Warns where SQL would treat text as a number or a time or would mix units, and carries units into
+//! its result.
 //!
 //! For example, a column of `870 ms` and `3.2 s` that stayed text is a [`Lookalike`]. `max()` of it
 //! would be `870 ms`, so the result gets a warning.
@@ -6,7 +7,7 @@
 //! A remark is stored in an event, which outlasts a redaction. So it quotes no values.
 
 use super::column::{Column, is_placeholder};
-use super::quantity::looks_like_quantity;
+use super::quantity::{Unit, looks_like_quantity};
 use super::result::Rows;
 use super::sql::{Kind, Sql, Token, Use};
 use super::table::Marks;
@@ -14,6 +15,7 @@ use super::times;
 use evidence::reading::{Remark, RemarkLevel};
 use ledger::id::EvidenceId;
 use service_types::calculations::ColumnType;
+use std::collections::BTreeSet;
 
 /// The first values of a column show what it looks like, without reading a million.
 const SAMPLE_VALUES: usize = 1_000;
@@ -54,6 +56,25 @@ impl Profile {
             remarks: remarks.clone(),
             lookalike,
         }
+    }
+
+    /// Whether the cells or the name state it.
+    fn find_unit(&self) -> Option<Unit> {
+        let is_numeric = matches!(self.kind, ColumnType::Integer | ColumnType::Real);
+        let unit = Unit::parse_after_number(self.unit).or_else(|| Unit::of_name(&self.name));
+        unit.filter(|_| is_numeric)
+    }
+
+    /// `None` unless the two columns measure the same in units of different sizes.
+    fn describe_mismatch(&self, other: &Self) -> Option<String> {
+        let (own, others) = (self.find_unit()?, other.find_unit()?);
+        (own.dimension == others.dimension && own.scale != others.scale).then(|| {
+            format!(
+                "{}: the column {} is in {}, but the column {} of {} is in {}, so their comparison, \
+                 sum or difference is wrong. Multiply one of them to convert it",
+                self.evidence, self.name, own.symbol, other.name, other.evidence, others.symbol
+            )
+        })
     }
 
     /// `may_be_sorted` says that the column can be a sort key without being named.
@@ -140,6 +161,7 @@ pub(super) fn add_remarks(sql: &Sql<'_>, columns: &[Profile], rows: &Rows, marks
             }
         }
     }
+    marks.warnings.extend(list_mixed_units(sql, columns));
     let is_calculated = |usage: &Use<'_>| !matches!(usage, Use::Comparison(_));
     let extracted = sql.list_uses(sql.find("regexp_extract").to_vec());
     if rows.has_extracted_lookalike && extracted.iter().any(is_calculated) {
@@ -147,6 +169,25 @@ pub(super) fn add_remarks(sql: &Sql<'_>, columns: &[Profile], rows: &Rows, marks
             arithmetic and comparisons on it are wrong. Extract a plain number.";
         marks.warnings.push(warning.to_owned());
     }
+}
+
+/// Units still differ between files, and where headers state them.
+fn list_mixed_units(sql: &Sql<'_>, columns: &[Profile]) -> BTreeSet<String> {
+    let pairs = sql.list_operand_pairs().filter_map(|[left, right]| {
+        find_source(sql, left.start, left.end).zip(find_source(sql, right.start, right.end))
+    });
+    let mut warnings = BTreeSet::new();
+    for (left, right) in pairs.collect::<BTreeSet<_>>() {
+        for first in columns.iter().filter(|column| column.name.to_lowercase() == left) {
+            // Columns of one name are paired once, and not again in the other order.
+            let seconds = columns.iter().filter(|second| {
+                second.name.to_lowercase() == right
+                    && (left != right || first.evidence < second.evidence)
+            });
+            warnings.extend(seconds.filter_map(|second| first.describe_mismatch(second)));
+        }
+    }
+    warnings
 }
 
 /// Adds a unit to the name of each result column that certainly has it, as in `max(p99) (ms)`.

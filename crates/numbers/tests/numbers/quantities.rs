@@ -79,3 +79,11 @@ fn every_reader_agrees_on_what_is_no_duration() {
         assert!(parse_duration(text).is_err(), "{text}");
     }
 }
+
+#[test]
+fn bits_are_not_bytes() {
+    assert_eq!(read_cell("network_kbps", "1.5 MB/s"), Some(12_000.0));
+    assert!(is_traced("1.37 Mb/s", "network (kb/s)", 1_370.0));
+    assert!(is_traced("1.37 Mbps", "throughput", 1_370_000.0));
+    assert!(!is_traced("1.37 MB/s", "network (kb/s)", 1_370.0));
+}

@@ -1,4 +1,4 @@
-//! Turns columns of written dates and times into UTC in the notation of SQL.
+//! Turns columns of written dates and times, and of Unix times, into UTC in the notation of SQL.
 
 use crate::calculation::column::{Column, is_placeholder};
 use crate::calculation::times;
@@ -9,12 +9,38 @@ use file_readers::input::Input;
 const DAY_SECS: u32 = 86_400;
 const DATE_BYTES: usize = "2026-09-10".len();
 
-/// Leaves the column as it is unless every value has exactly one reading.
-pub(super) fn convert(column: &mut Column, input: &Input<'_>) {
-    let values = || column.values().map(|(_, text)| text).filter(|text| !is_placeholder(text));
-    if column.holds_names() || !values().next().is_some_and(times::looks_like_time) {
-        return;
+pub(super) fn convert(columns: &mut [Column], input: &Input<'_>) {
+    let parser = input.times.parser;
+    let holds_unix_times = |column: &Column, has_other_times: bool| {
+        column.unit.is_empty()
+            && parser.holds_unix_times(&column.name, list_values(column), has_other_times)
+    };
+    let mut has_times =
+        columns.iter().any(|column| holds_written_times(column) || holds_unix_times(column, true));
+    for column in columns {
+        if holds_written_times(column) {
+            convert_written(column, input);
+        } else if holds_unix_times(column, has_times)
+            && column.rewrite(|text| Some(parser.parse_value(text)?.at.rfc3339()))
+        {
+            has_times = true;
+            let note = "holds Unix times, which are read as times. Use unixepoch() for seconds";
+            column.remarks.push(Remark::info(note));
+        }
     }
+}
+
+fn list_values(column: &Column) -> impl Iterator<Item = &str> + Clone {
+    column.values().map(|(_, text)| text).filter(|text| !is_placeholder(text))
+}
+
+fn holds_written_times(column: &Column) -> bool {
+    !column.holds_names() && list_values(column).next().is_some_and(times::looks_like_time)
+}
+
+/// Leaves the column as it is unless every value has exactly one reading.
+fn convert_written(column: &mut Column, input: &Input<'_>) {
+    let values = || list_values(column);
     // Any day after the 12th settles the order of day and month.
     let mut days: Vec<&str> = values().filter(|text| text.contains('/')).collect();
     days.dedup_by_key(|text| text.split_once(' ').map_or(*text, |(day, _)| day));

@@ -2,7 +2,8 @@
 //!
 //! Each column is surveyed first, because `8,250` alone has two readings. A value with only one reading
 //! decides the decimal mark. Failing that, the other columns or the file's separator do, and a remark
-//! says that it is a guess. All values are then converted to the header's unit, or else the smallest.
+//! says that it is a guess. All values are then converted to the header's unit, or else to the file's
+//! smallest unit of their dimension, so that such columns can be compared and added.
 //!
 //! For example, in `870 ms`, `3,2 s` and `1,250 s`, the `3,2` needs a decimal comma. So the column
 //! becomes 870, 3200 and 1250, in `ms`.
@@ -26,7 +27,21 @@ struct Survey {
     has_bare_integer: bool,
     /// Whether some value is not a number as SQL writes it.
     is_formatted: bool,
+    /// Whether some value has a multiple such as `K`, and no unit.
+    has_bare_multiple: bool,
     units: Vec<Unit>,
+}
+
+/// How a column of numbers is read.
+struct Plan<'a> {
+    survey: &'a Survey,
+    decimal: char,
+    /// Set if the decimal mark is a guess.
+    doubt: Option<Remark>,
+    /// That of the header, or else the column's smallest.
+    unit: Unit,
+    /// Whether the header gives `unit` to numbers without one.
+    is_stated: bool,
 }
 
 /// `units` are from the row below the header, if there is one.
@@ -38,38 +53,66 @@ pub(super) fn convert(table: &mut InputTable, units: &[Option<Unit>], format: &F
         (false, true) => Some(','),
         _ => None,
     };
-    for (index, (column, survey)) in table.columns.iter_mut().zip(&surveys).enumerate() {
-        let Some(survey) = survey else { continue };
-        let named = Unit::of_name(&column.name);
-        let stated = units.get(index).copied().flatten().or(named);
-        let Some((decimal, doubt)) = survey.choose_decimal(usual, format) else { continue };
-        let is_plain = !survey.is_formatted && decimal == '.';
-        let Some(unit) = survey.choose_unit(stated) else { continue };
-        if !is_plain && !rewrite(column, decimal, unit, stated == Some(unit)) {
-            continue;
+    let surveyed = table.columns.iter().zip(&surveys).enumerate();
+    let plans = surveyed.map(|(index, (column, survey))| {
+        let survey = survey.as_ref()?;
+        let stated = units.get(index).copied().flatten().or_else(|| Unit::of_name(&column.name));
+        let (decimal, doubt) = survey.choose_decimal(usual, format)?;
+        let unit = survey.choose_unit(stated)?;
+        Some(Plan { survey, decimal, doubt, unit, is_stated: stated == Some(unit) })
+    });
+    let plans: Vec<Option<Plan<'_>>> = plans.collect();
+    let known: Vec<Unit> = plans.iter().flatten().filter_map(Plan::find_known_unit).collect();
+    for (column, plan) in table.columns.iter_mut().zip(plans) {
+        if let Some(plan) = plan {
+            plan.share_unit(&known).apply(column);
         }
-        column.remarks.extend(doubt);
-        if named != Some(unit) && !unit.symbol.is_empty() {
+    }
+}
+
+impl Plan<'_> {
+    /// `None` for a column of `m` alone, which may hold minutes or thousandths of a core.
+    fn find_known_unit(&self) -> Option<Unit> {
+        let is_known = self.is_stated || self.survey.units.iter().any(|unit| unit.symbol != "m");
+        is_known.then_some(self.unit)
+    }
+
+    /// `known` are the units of all columns.
+    fn share_unit(self, known: &[Unit]) -> Self {
+        let Some(own) = self.find_known_unit().filter(|_| !self.is_stated) else { return self };
+        let smallest = find_smallest(known.iter().filter(|unit| unit.dimension == own.dimension));
+        Self { unit: smallest.unwrap_or(own), ..self }
+    }
+
+    fn apply(self, column: &mut Column) {
+        let Self { survey, decimal, unit, .. } = self;
+        let is_plain = !survey.is_formatted && decimal == '.';
+        if !is_plain && !column.rewrite(|text| self.convert(text)) {
+            return;
+        }
+        column.remarks.extend(self.doubt);
+        if Unit::of_name(&column.name) != Some(unit) {
             column.unit = unit.symbol;
         }
-        if survey.units.iter().any(|unit| !unit.has_dimension()) {
+        if survey.has_bare_multiple {
             column.remarks.push(Remark::warning("has values that are rounded to K, M or G"));
         } else if !column.unit.is_empty() || !survey.units.is_empty() {
             column.remarks.push(Remark::info(format!("is read in {}", unit.symbol)));
         }
     }
-}
 
-/// `is_stated` says that the header gives `unit` to numbers without one.
-fn rewrite(column: &mut Column, decimal: char, unit: Unit, is_stated: bool) -> bool {
-    let other = if decimal == '.' { ',' } else { '.' };
-    column.rewrite(|text| {
-        match Quantity::parse(text, decimal).or_else(|| Quantity::parse(text, other)) {
-            Some(quantity) if is_stated && quantity.unit == Unit::NONE => Some(quantity.number),
-            Some(quantity) => quantity.convert(unit),
+    fn convert(&self, text: &str) -> Option<String> {
+        let other = if self.decimal == '.' { ',' } else { '.' };
+        match Quantity::parse(text, self.decimal).or_else(|| Quantity::parse(text, other)) {
+            Some(bare) if self.is_stated && bare.unit == Unit::NONE => bare.convert(Unit::NONE),
+            Some(quantity) => quantity.convert(self.unit),
             None => Some(text.to_owned()),
         }
-    })
+    }
+}
+
+fn find_smallest<'a>(units: impl Iterator<Item = &'a Unit>) -> Option<Unit> {
+    units.copied().min_by(|left, right| left.scale.total_cmp(&right.scale))
 }
 
 impl Survey {
@@ -127,6 +170,7 @@ impl Survey {
             }
         };
         self.is_formatted |= !is_plain;
+        self.has_bare_multiple |= quantity.multiple > 1.0 && quantity.unit == Unit::NONE;
         if quantity.unit != Unit::NONE && !self.units.contains(&quantity.unit) {
             self.units.push(quantity.unit);
         }
@@ -165,11 +209,11 @@ impl Survey {
 
     /// The unit of the header, or else the smallest one. `None` if they measure different things.
     fn choose_unit(&self, stated: Option<Unit>) -> Option<Unit> {
-        let Some(smallest) = self.units.iter().min_by(|a, b| a.scale.total_cmp(&b.scale)) else {
+        let Some(own) = find_smallest(self.units.iter()) else {
             return Some(stated.unwrap_or(Unit::NONE));
         };
-        let own = if smallest.has_dimension() { *smallest } else { Unit::NONE };
-        let is_uniform = self.units.iter().all(|unit| unit.dimension == own.dimension);
+        let is_uniform = !self.has_bare_multiple
+            && self.units.iter().all(|unit| unit.dimension == own.dimension);
         if !is_uniform {
             return None;
         }

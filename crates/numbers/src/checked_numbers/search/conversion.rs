@@ -12,6 +12,7 @@ use super::context::SearchContext;
 use crate::checked_numbers::index::{Column, Kind, NameId};
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
+use evidence::values::units::BITS_PER_BYTE;
 
 /// The units that a time without one is usually recorded in, in seconds.
 const USUAL_TIME_SCALES: [f64; 3] = [1.0, 1e-3, 1e-9];
@@ -60,7 +61,11 @@ impl Conversion {
         // After `/ 1024`, nothing says whether a size is in KiB or MiB.
         let is_scale_lost =
             || matches!(dimension, Dimension::Time | Dimension::Size) && is_rescaled();
-        let is_suggested = is_guess && names.iter().any(|name| dimension.is_suggested_by(name));
+        let suggests = |name: &&str| {
+            dimension.is_suggested_by(name)
+                || wanted.quantity.unit.is_bit_rate() && Dimension::Rate.is_suggested_by(name)
+        };
+        let is_suggested = is_guess && names.iter().any(suggests);
         let is_likely = !is_guess || (is_suggested && !is_scale_lost());
         // A multiple compares two values, so it is not the unit of one.
         let is_unitless = is_guess
@@ -109,7 +114,9 @@ fn list_factors(
         }
         (Size, Plain | Rate) => {
             let mut factors: Vec<f64> = list_size_factors(Unit::BYTE).collect();
-            if is_rescaled() {
+            if unit.is_bit_rate() {
+                factors.extend([1.0 / (BITS_PER_BYTE * unit.scale), 1.0]);
+            } else if is_rescaled() {
                 factors.push(1.0);
             }
             factors

@@ -1,8 +1,9 @@
 //! Tables as dashboards and spreadsheets export them, and text that only looks like numbers or times.
 
-use super::{file, format_rows, named_file, run};
+use super::{file, format_rows, named_file, open, run};
+use crate::load_text;
 use evidence::reading::{Data, Reading, RemarkLevel};
-use numbers::calculation::build_catalog;
+use numbers::calculation::{TIME_LIMIT, build_catalog};
 
 const FORMATTED: &str =
     "route,requests,p99\n/basket,\"14,300\",870 ms\n/pay,\"8,250\",3.2 s\n/help,640,95 ms\n";
@@ -44,6 +45,14 @@ fn formatted_numbers_are_numbers() {
         (&["1,5 GiB", "512 MiB"], "2048 1536"),
         (&["12%", "7.5 %"], "19.5 12"),
         (&["14.3 K", "640"], "14940 14300"),
+        (&["1.50K ops/s", "950 ops/s"], "2450 1500"),
+        (&["2B req/m", "3.5M req/m"], "2003500000 2000000000"),
+        (&["1.25 kp/s", "80 p/s"], "1330 1250"),
+        (&["1.5 Mil €", "20 €"], "1500020 1500000"),
+        (&["1.20 Mb/s", "950 kb/s"], "2150 1200"),
+        (&["1 MB/s", "2 Mbps"], "10 8"),
+        (&["1.5 Mib/s", "512 Kib/s"], "2048 1536"),
+        (&["1.5 week", "3 day"], "13.5 10.5"),
         (&["870", "3200", "n/a", "#DIV/0!", "inf", "No data"], "4070 3200"),
     ] {
         for separator in [',', ';', '\t'] {
@@ -66,6 +75,90 @@ fn a_result_keeps_the_unit_of_its_column() {
         assert_eq!(names.join("; "), expected);
     }
     assert_eq!(format_rows(&calculate("a,p99_s\nx,870 ms\ny,3\n", "sum(p99_s)")), "3.87");
+}
+
+#[test]
+fn a_panel_of_rates_is_numeric() {
+    let reading = calculate(&load_text("inputs/panel-rates.csv"), "max(writes), max(network)");
+    assert_eq!(format_rows(&reading), "1500 1200");
+    assert_eq!(list_warnings(&reading), "");
+}
+
+#[test]
+fn columns_of_one_dimension_share_a_unit() {
+    let select = r#"sum("packer-2" > "packer-1"), max("packer-1" + "packer-2")"#;
+    assert_eq!(format_rows(&calculate(&load_text("inputs/panel-units.csv"), select)), "0 5100");
+    for (first, second, expected) in [
+        ("2 s", "900 ms", "1 2900"),
+        ("1 GiB", "900 MiB", "1 1924"),
+        ("2 req/s", "100 req/m", "1 220"),
+        ("1 MB/s", "900 kb/s", "1 8900"),
+        ("2h 5m", "30 s", "1 7530"),
+        // The first may be thousandths of a core.
+        ("250m", "45s", "1 295"),
+    ] {
+        let reading = calculate(&format!("pod,a,b\nweb,{first},{second}\n"), "a > b, a + b");
+        assert_eq!(format_rows(&reading), expected, "{first}");
+        assert_eq!(list_warnings(&reading).contains("is wrong"), first == "250m", "{first}");
+    }
+    assert_eq!(format_rows(&calculate("pod,a,b_ms\nweb,2 s,900\n", "a + b_ms")), "2900");
+}
+
+#[test]
+fn units_that_stay_different_are_not_mixed_silently() {
+    for (select, is_wrong) in [
+        ("a_s > b_ms", true),
+        ("sum(E_1.a_s) + sum(b_ms)", true),
+        ("a_s * 1000 > b_ms", false),
+        ("a_s - b_ms / 1000.0", false),
+        ("sum(a_s), sum(b_ms > 5)", false),
+    ] {
+        let warnings = list_warnings(&calculate("pod,a_s,b_ms\nweb,2,900\n", select));
+        assert_eq!(warnings.contains("is in s, but the column b_ms"), is_wrong, "{select}");
+    }
+    let tables = [file(1, "pod,heap\nweb,2 GiB\n"), file(2, "pod,heap\nweb,900 MiB\n")];
+    let sql = "SELECT a.heap - b.heap FROM E_1 AS a JOIN E_2 AS b USING (pod)";
+    let warnings = list_warnings(&open(tables).run(sql, TIME_LIMIT).expect(sql));
+    assert_eq!(warnings.matches("is wrong").count(), 1, "{warnings}");
+}
+
+/// The times are those of `date -u -d @1797238800`.
+#[test]
+fn unix_times_are_times() {
+    let panel = load_text("inputs/panel-epoch.csv");
+    for text in [
+        panel.clone(),
+        panel.replace("000,", ","),
+        panel.replace("000,", ".000,"),
+        panel.replace("000,", "000000000,"),
+        panel.replace("Time", "Zeit"),
+    ] {
+        let name = text.split(',').next().expect("a header");
+        let sql = format!(
+            "SELECT time_bucket({name}, 60), max(lag) FROM E_1 WHERE {name} >= '2026-12-14 09:00' \
+             GROUP BY 1"
+        );
+        let reading = run(named_file(1, "export.csv", &text), &sql);
+        let expected = "2026-12-14T09:00:00Z 40; 2026-12-14T09:01:00Z 900";
+        assert_eq!(format_rows(&reading), expected, "{text}");
+        assert_eq!(list_warnings(&reading), "", "{text}");
+    }
+}
+
+#[test]
+fn numbers_that_only_resemble_unix_times_stay_numbers() {
+    for (header, first, second) in [
+        ("time,heap", "2026-12-14 09:00,1797238800", "2026-12-14 09:01,1797238860"),
+        ("broker,disk_bytes", "1,1797238800000", "2,1797238860000"),
+        ("partition,offset", "1,1797238800", "2,1797238860"),
+        ("pod,heap", "web,1200000000", "mail,1797238860"),
+        ("route,time", "/pay,120000000", "/help,179723886"),
+    ] {
+        let name = header.rsplit(',').next().expect("a name");
+        let text = format!("{header}\n{first}\n{second}\n");
+        let reading = calculate(&text, &format!("max(typeof(\"{name}\"))"));
+        assert_eq!(format_rows(&reading), "'integer'", "{text}");
+    }
 }
 
 #[test]
@@ -119,6 +212,8 @@ fn text_that_cannot_be_converted_is_not_calculated_silently() {
         &["870", "3200", "timeout"][..],
         &["870 ms", "3 MB"],
         &["250m", "2"],
+        &["512Mi", "500M"],
+        &["１２", "９"],
         &["<1 ms", "95 ms"],
         &["12 requests", "9 requests"],
         &["1,234", "5.678"],
