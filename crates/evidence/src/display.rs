@@ -14,6 +14,6 @@ pub(crate) use number::{SIGNIFICANT_DIGITS, format_with_digits};
 pub use number::{format_count, format_grouped, format_rounded, format_significant};
 pub(crate) use share::format_percent_with_digits;
 pub use share::{format_percent, format_relative_change, format_share};
-pub use text::{SENTENCE_ENDS, capitalize, end_sentence, shorten};
+pub use text::{SENTENCE_ENDS, capitalize, collapse_spaces, end_sentence, shorten};
 pub use ticks::{Tick, list_ticks};
 pub use value::{format_size, format_tick, format_value};

@@ -8,6 +8,14 @@ pub fn capitalize(text: &str) -> String {
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
+/// Replaces each run of whitespace with one space, also at the ends.
+pub fn collapse_spaces(text: &str) -> String {
+    let mut letters: Vec<char> =
+        text.chars().map(|letter| if letter.is_whitespace() { ' ' } else { letter }).collect();
+    letters.dedup_by(|letter, previous| *letter == ' ' && *previous == ' ');
+    letters.into_iter().collect()
+}
+
 /// Trims the text, and adds a full stop unless it is empty or has ended already.
 pub fn end_sentence(text: &str) -> String {
     let text = text.trim();
