@@ -2,6 +2,7 @@
 //! through [`Totals`].
 
 use super::brokers::is_same_broker;
+use super::isr_gaps::IsrGap;
 use super::ranking::rank;
 use super::{
     Broker, ClusterFaults, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal,
@@ -22,6 +23,8 @@ pub struct Distribution {
     /// Ids of brokers that have left the cluster's metadata.
     pub(super) departed: Vec<String>,
     pub(super) faults: ClusterFaults,
+    /// Empty unless the counts come from a partial listing.
+    pub(super) isr_gaps: Vec<IsrGap>,
 }
 
 /// The state of the replicas. A field is `None` if the evidence does not tell.
@@ -68,7 +71,8 @@ impl Distribution {
             }
         }
         let coverage = Coverage { expected: counts.brokers.len(), ..coverage };
-        Self { counts, coverage, replicas, departed: Vec::new(), faults: ClusterFaults::default() }
+        let (departed, faults, isr_gaps) = Default::default();
+        Self { counts, coverage, replicas, departed, faults, isr_gaps }
     }
 
     /// Wraps counts that list every broker. The total is known if each has a count or is known to

@@ -25,6 +25,8 @@ mod faults;
 #[cfg(feature = "readers")]
 mod groups;
 #[cfg(feature = "readers")]
+mod isr_gaps;
+#[cfg(feature = "readers")]
 pub mod leadership;
 #[cfg(feature = "readers")]
 mod listing;

@@ -1,19 +1,24 @@
 //! Leadership from the output of a command line tool.
 
-use super::topics::{find_incomplete_topics, has_partitions};
+use super::isr_gaps::find_isr_gaps;
+use super::rpk::mark_read_lines;
+use super::topics::{Description, find_incomplete_topics, has_partitions, parse_description};
 use super::{
     Coverage, Distribution, KnownBrokers, Leadership, Partition, ReplicaHealth, Shortfall,
-    leadership, partitions, rpk_leadership,
+    leadership, rpk_leadership,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Parsed output of `kafka-topics --describe` or rpk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listing(Content);
+pub struct Listing {
+    content: Content,
+    read_lines: Vec<bool>,
+}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Content {
-    Describe { partitions: Vec<Partition>, incomplete_topics: BTreeSet<String> },
+    Describe { partitions: Vec<Partition>, incomplete_topics: BTreeSet<String>, shows_isr: bool },
     Rpk(Leadership),
 }
 
@@ -25,19 +30,24 @@ impl Listing {
 
     /// `None` if the text is the output of neither tool.
     pub fn parse(text: &str) -> Option<Self> {
-        let partitions = partitions(text);
+        let Description { partitions, shows_isr, read_lines } = parse_description(text);
         if partitions.is_empty() {
-            return rpk_leadership(text).map(|counts| Self(Content::Rpk(counts)));
+            let content = Content::Rpk(rpk_leadership(text)?);
+            return Some(Self { content, read_lines: mark_read_lines(text) });
         }
-        Some(Self(Content::Describe {
-            incomplete_topics: find_incomplete_topics(text, &partitions),
-            partitions,
-        }))
+        let incomplete_topics = find_incomplete_topics(text, &partitions);
+        let content = Content::Describe { partitions, incomplete_topics, shows_isr };
+        Some(Self { content, read_lines })
+    }
+
+    /// For each line of the parsed text, whether it was understood.
+    pub fn read_lines(&self) -> &[bool] {
+        &self.read_lines
     }
 
     /// The command that printed it.
     pub fn tool(&self) -> &'static str {
-        match self.0 {
+        match self.content {
             Content::Describe { .. } => "kafka-topics --describe",
             Content::Rpk(_) => "rpk",
         }
@@ -45,7 +55,7 @@ impl Listing {
 
     /// `None` if it has only counts per broker.
     pub fn partitions(&self) -> Option<&[Partition]> {
-        match &self.0 {
+        match &self.content {
             Content::Describe { partitions, .. } => Some(partitions),
             Content::Rpk(_) => None,
         }
@@ -53,7 +63,7 @@ impl Listing {
 
     /// Drops the other topics, if it names topics.
     pub fn keep_topics(&mut self, predicate: impl Fn(&str) -> bool) {
-        if let Content::Describe { partitions, incomplete_topics } = &mut self.0 {
+        if let Content::Describe { partitions, incomplete_topics, .. } = &mut self.content {
             partitions.retain(|partition| predicate(&partition.topic));
             incomplete_topics.retain(|topic| predicate(topic));
         }
@@ -61,25 +71,29 @@ impl Listing {
 
     /// Counts the leaders. `known` supplies host names.
     pub fn distribution(&self, known: &KnownBrokers) -> Distribution {
-        let (partitions, is_partial) = match &self.0 {
-            Content::Describe { partitions, incomplete_topics } => {
-                (partitions, !incomplete_topics.is_empty())
+        let (partitions, is_partial, shows_isr) = match &self.content {
+            Content::Describe { partitions, incomplete_topics, shows_isr } => {
+                (partitions, !incomplete_topics.is_empty(), *shows_isr)
             }
             Content::Rpk(counts) => return Distribution::from_counts(counts.clone().named(known)),
         };
         let mut counts = leadership(partitions).named(known);
-        if is_partial {
-            // A broker may be in sync in partitions that are not listed.
+        if is_partial || !shows_isr {
+            // A broker may be in ISRs that the text does not show.
             for broker in &mut counts.brokers {
                 broker.out = None;
                 broker.led.get_or_insert(0);
+                broker.in_sync = broker.in_sync.filter(|_| shows_isr);
             }
         }
         let coverage = Coverage {
             shortfall: is_partial.then_some(Shortfall::PartialListing),
             ..Coverage::default()
         };
-        Distribution::new(counts, coverage, check_replicas(partitions))
+        let mut replicas = check_replicas(partitions);
+        replicas.under_replicated = replicas.under_replicated.filter(|_| shows_isr);
+        let isr_gaps = if is_partial && shows_isr { find_isr_gaps(partitions) } else { Vec::new() };
+        Distribution { isr_gaps, ..Distribution::new(counts, coverage, replicas) }
     }
 }
 

@@ -37,6 +37,7 @@ impl Distribution {
         });
         list("Did not report", &|broker| broker.out == Some(Unavailability::DidNotReport));
         list("Not in the cluster", &|broker| self.departed.contains(&broker.id));
+        sentences.extend(self.describe_isr_gaps());
         sentences.extend(
             self.coverage.shortfall.map(|reason| format!("Not enough data for a total: {reason}.")),
         );

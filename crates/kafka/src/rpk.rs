@@ -45,8 +45,7 @@ fn count_partition_table(text: &str) -> Option<Leadership> {
     let mut rows = BTreeMap::new();
     for line in text.lines() {
         if line.contains("PARTITION") {
-            column =
-                line.split_whitespace().position(|name| matches!(name, "LEADER-ID" | "LEADER"));
+            column = find_leader_column(line);
         } else if let Some(name) = find_topic_name(line) {
             topic = name;
         } else if let Some((key, row)) = column.and_then(|column| parse_row(line, column)) {
@@ -74,6 +73,30 @@ fn count_partition_table(text: &str) -> Option<Leadership> {
         no_leader,
         only_leaders: false,
     })
+}
+
+fn find_leader_column(header: &str) -> Option<usize> {
+    header.split_whitespace().position(|name| matches!(name, "LEADER-ID" | "LEADER"))
+}
+
+/// For each line, whether it is a heading, a setting of a topic, or a whole row of its table.
+pub(super) fn mark_read_lines(text: &str) -> Vec<bool> {
+    let is_capitals =
+        |word: &str| word.chars().all(|ch| ch.is_ascii_uppercase() || "-=".contains(ch));
+    let is_count = |word: &str| word == "-" || word.parse::<u64>().is_ok();
+    let mut column = None;
+    let is_read = |line: &str| match *line.split_whitespace().collect::<Vec<_>>().as_slice() {
+        [] => true,
+        ref words if words.iter().copied().all(is_capitals) => {
+            column = find_leader_column(line).filter(|_| line.contains("PARTITION"));
+            true
+        }
+        ["NAME", _] => true,
+        [name, count] if is_count(count) => is_capitals(name) || is_count(name) && column.is_none(),
+        [.., source] if source.ends_with("_CONFIG") => true,
+        _ => column.is_some_and(|column| parse_row(line, column).is_some()),
+    };
+    text.lines().map(is_read).collect()
 }
 
 /// `rpk topic describe` names its topic only in the summary and on the command line.

@@ -3,6 +3,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// A partition as the tool prints it. Broker IDs are kept as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,38 +30,62 @@ pub struct Partition {
 /// output are skipped. If a partition is listed twice, the last line wins. Wrapped lines are joined,
 /// and lines that were cut off are ignored.
 pub fn partitions(text: &str) -> Vec<Partition> {
-    let mut seen = BTreeSet::new();
-    let mut lines = join_wrapped_lines(text);
-    // Excerpts may omit the last columns, but then on every line.
-    if lines.iter().any(|line| line.contains("Isr:")) {
-        lines.retain(|line| line.contains("Isr:") && !line.trim_end().ends_with(','));
-    }
-    let listed = lines.iter().rev().filter_map(|line| parse_partition(line));
-    let mut unique: Vec<Partition> =
-        listed.filter(|one| seen.insert((one.topic.clone(), one.partition))).collect();
-    unique.reverse();
-    unique
+    parse_description(text).partitions
 }
 
-/// Returns the lines that name a topic, each with its continuation lines.
-fn join_wrapped_lines(text: &str) -> Vec<Cow<'_, str>> {
-    let mut lines: Vec<Cow<'_, str>> = Vec::new();
-    let mut is_open = false;
-    for line in text.lines() {
-        let first = line.trim_start().split([' ', '\t', ':', ',']).next().unwrap_or_default();
-        let continues =
-            is_broker(first) || ["Partition", "Leader", "Replicas", "Isr", "none"].contains(&first);
-        match lines.last_mut() {
-            Some(last) if is_open && continues && !line.contains("Topic:") => {
-                last.to_mut().extend([" ", line])
-            }
-            _ => {
-                is_open = line.contains("Topic:");
-                lines.extend(is_open.then_some(Cow::Borrowed(line)));
-            }
+pub(super) struct Description {
+    pub partitions: Vec<Partition>,
+    /// Excerpts may omit the last columns, but then on every line.
+    pub shows_isr: bool,
+    /// For each line, whether it belongs to a topic's header or to a whole partition.
+    pub read_lines: Vec<bool>,
+}
+
+pub(super) fn parse_description(text: &str) -> Description {
+    let rows = join_wrapped_lines(text);
+    let shows_isr = rows.iter().any(|row| row.text.contains("Isr:"));
+    let mut read_lines = vec![false; text.lines().count()];
+    let (mut partitions, mut seen) = (Vec::new(), BTreeSet::new());
+    for Row { text, lines } in rows.into_iter().rev() {
+        let is_whole = !shows_isr || text.contains("Isr:") && !text.trim_end().ends_with(',');
+        let partition = parse_partition(&text).filter(|_| is_whole);
+        let is_read = partition.is_some() || parse_header(&text).is_some();
+        read_lines.get_mut(lines).unwrap_or_default().fill(is_read);
+        partitions.extend(partition.filter(|one| seen.insert((one.topic.clone(), one.partition))));
+    }
+    partitions.reverse();
+    Description { partitions, shows_isr, read_lines }
+}
+
+/// A line that names a topic, with its continuation lines.
+struct Row<'a> {
+    text: Cow<'a, str>,
+    lines: Range<usize>,
+}
+
+fn join_wrapped_lines(text: &str) -> Vec<Row<'_>> {
+    let mut rows: Vec<Row<'_>> = Vec::new();
+    for (index, line) in text.lines().enumerate() {
+        if line.contains("Topic:") {
+            rows.push(Row { text: Cow::Borrowed(line), lines: index..index + 1 });
+        } else if let Some(row) = rows.last_mut().filter(|row| row.lines.end == index)
+            && is_continuation(line)
+        {
+            row.text.to_mut().extend([" ", line]);
+            row.lines.end += 1;
         }
     }
-    lines
+    rows
+}
+
+/// Whether a line starts with a field, or with the value of the field above and no other words.
+fn is_continuation(line: &str) -> bool {
+    let names = ["Partition:", "Leader:", "Replicas:", "Isr:"];
+    let is_value = |word: &str| word == "none" || word.split_terminator(',').all(is_broker);
+    let words = line.split_whitespace();
+    let mut values = words.take_while(|word| !word.starts_with(char::is_uppercase)).peekable();
+    names.iter().any(|name| line.trim_start().starts_with(name))
+        || values.peek().is_some() && values.all(is_value)
 }
 
 /// The number of partitions that the topic headers in describe output announce.
@@ -110,6 +135,10 @@ fn parse_partition(line: &str) -> Option<Partition> {
     // A line that ends after `Leader:` was cut off.
     let leader =
         value("Leader").filter(|leader| !leader.is_empty() || value("Replicas").is_some())?;
+    // Any other value is damaged, and does not show that the partition is offline.
+    if !is_broker(leader) && !matches!(leader, "none" | "-1" | "") {
+        return None;
+    }
     let known =
         ["Topic", "Partition", "Leader", "Replicas", "Isr", "AddingReplicas", "RemovingReplicas"];
     Some(Partition {

@@ -39,7 +39,7 @@ fn detect(all: &[Series]) -> String {
     let start = if matches!(kind, ShiftKind::Ramp | ShiftKind::Uneven) { "starting " } else { "" };
     let until = until.map(|at| format!(" (until {})", at.clock())).unwrap_or_default();
     let [before, after] =
-        [before, after].map(|point| point.map_or("nothing", |it| it.value.text()));
+        [before, after].map(|point| point.map_or("nothing", |point| point.value.text()));
     format!("{} {start}at {}{until} from {before} to {after}", shift.verb(), began.clock())
 }
 

@@ -62,10 +62,62 @@ fn filtered_or_truncated_output_has_no_total() {
         let found = analyze(text);
         assert_eq!(found.coverage().shortfall, Some(Shortfall::PartialListing));
         assert!(
-            found.totals().is_none() && !found.describe().contains("ISR"),
+            found.totals().is_none() && !found.describe().contains("Not in any ISR"),
             "{}",
             found.describe()
         );
+    }
+}
+
+#[test]
+fn a_partial_listing_names_the_brokers_that_its_isrs_lack() {
+    for (rows, expected) in [
+        (
+            ["1 Replicas: 1,2,3 Isr: 1", "1 Replicas: 3,2,1 Isr: 1"],
+            "broker 2 is missing from every ISR; broker 3 is missing from every ISR",
+        ),
+        (
+            ["1 Replicas: 1,2,3 Isr: 1,3", "1 Replicas: 1,2,4 Isr: 1,2"],
+            "broker 2 is missing from 1 ISR and in 1 other ISR; \
+             broker 4 is missing from 1 ISR and in no other ISR",
+        ),
+        (
+            ["none Replicas: 2,3 Isr: 3", "-1 Replicas: 3,2 Isr: 3"],
+            "broker 2 is missing from every ISR; \
+             broker 3 is the last in-sync replica of 2 offline partitions and in no other ISR",
+        ),
+        (
+            ["none Replicas: 3 Isr: Elr: 3", "none Replicas: 3 Isr: Elr: 3"],
+            "broker 3 is missing from every ISR",
+        ),
+        (
+            ["1 Replicas: 1,2,4 Isr: 1 Adding Replicas: 4", "1 Replicas: 1,2 Isr: 1"],
+            "broker 2 is missing from every ISR",
+        ),
+    ] {
+        let lines = (0..)
+            .zip(rows)
+            .map(|(number, row): (u32, _)| format!("Topic: t Partition: {number} Leader: {row}"));
+        let summary = analyze(&lines.collect::<Vec<_>>().join("\n")).describe();
+        let opening = format!("Among the listed partitions, {expected}. Not enough data");
+        assert!(summary.starts_with(&opening), "{summary}");
+    }
+}
+
+#[test]
+fn a_long_list_of_missing_brokers_says_how_many_it_leaves_out() {
+    let summary =
+        analyze("Topic: t Partition: 0 Leader: 1 Replicas: 1,2,3,4,5,6,7,10 Isr: 1").describe();
+    let end = "broker 6 is missing from every ISR; this leaves out 2 other affected brokers.";
+    assert!(summary.contains(end), "{summary}");
+}
+
+#[test]
+fn an_excerpt_without_the_isr_column_says_nothing_of_isrs() {
+    for header in ["", "Topic: t PartitionCount: 1\n"] {
+        let found = analyze(&format!("{header}Topic: t Partition: 0 Leader: 1 Replicas: 1,2"));
+        assert_eq!(found.replicas().under_replicated, None);
+        assert!(!found.describe().contains("ISR"), "{}", found.describe());
     }
 }
 

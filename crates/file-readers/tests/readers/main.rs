@@ -21,6 +21,7 @@ mod runtimes;
 pub mod samples;
 #[path = "../../../../tests/support/shop.rs"]
 pub mod shop;
+mod skipped_lines;
 mod thread_dumps;
 mod traces;
 

@@ -12,6 +12,7 @@ use std::io;
 const ELECTED: &str = "Successfully completed leader election";
 const UNCHANGED: &str = "Valid replica already elected";
 const FAILED: &str = "Error completing leader election";
+const NO_RESULT: &str = "without an election result";
 const MAX_ERROR_KINDS: usize = 100;
 
 /// Partition counts by outcome.
@@ -38,18 +39,20 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
 
 impl Election {
     fn read_line(&mut self, line: &str) -> LineResult {
-        let count_partitions =
-            || after(line, "for partitions ").map_or(0, |list| list.split(',').count());
+        let count_partitions = || {
+            let list = after(line, "for partitions ").ok_or(NO_RESULT);
+            list.map(|list| list.split_terminator(',').count())
+        };
         if line.starts_with(ELECTED) {
-            self.elected += count_partitions();
+            self.elected += count_partitions()?;
         } else if line.starts_with(UNCHANGED) {
-            self.already_elected += count_partitions();
+            self.already_elected += count_partitions()?;
         } else if line.starts_with(FAILED) {
             self.failed += 1;
             let class = after(line, ".errors.").filter(|_| self.errors.len() < MAX_ERROR_KINDS);
             *self.errors.entry(copy_field(before(class.unwrap_or("Other"), ":"))).or_default() += 1;
         } else {
-            return Err("without an election result");
+            return Err(NO_RESULT);
         }
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! Chat exports, alert lists and tables with a time column.
 
 use super::Reader;
+use super::log::describe_record_array;
 use crate::files::report::{Content, Present, Report, Section, row};
 use crate::input::time::{describe_span, extend_span};
 use crate::input::{Input, Sample, find_json};
@@ -19,6 +20,9 @@ pub struct Entries {
     pub format: &'static str,
     pub entries: usize,
     pub entries_skipped: usize,
+    /// Whether an entry has the number of its line, instead of its position among the entries.
+    #[serde(skip)]
+    pub cites_lines: bool,
     #[serde(serialize_with = "crate::input::time::serialize")]
     pub first: Option<Micros>,
     #[serde(serialize_with = "crate::input::time::serialize")]
@@ -36,7 +40,7 @@ pub(super) fn detect(sample: &Sample<'_>) -> bool {
     }
     find_json(sample.text).is_some()
         || match scan_entries(sample.text, sample.options.recorded_at, drop) {
-            Ok(overview) => overview.unit == "row",
+            Ok(overview) => overview.is_table(),
             // A later date may settle the order of day and month.
             Err(error) => matches!(error, EntriesError::Unsure(_)),
         }
@@ -65,10 +69,12 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     Ok(scanned.ok().map(|overview| {
         input.times.note_ambiguous_zone(overview.ambiguous_zone);
         input.warnings.extend(overview.describe_omissions());
+        input.warnings.extend(describe_record_array(&text, input.times.parser).map(str::to_owned));
         Report::Entries(Entries {
             format: overview.form,
             entries: overview.count,
             entries_skipped: overview.left_out,
+            cites_lines: overview.unit == "line",
             ..report
         })
         .into()

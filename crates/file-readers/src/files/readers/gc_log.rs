@@ -4,6 +4,7 @@ mod legacy;
 mod stops;
 
 use super::Reader;
+use super::log::Level;
 use crate::files::histogram::Histogram;
 use crate::files::report::{Content, Present, Report, Section, row};
 use crate::input::text::{after, before, contains_any, copy_field, word_after};
@@ -15,7 +16,10 @@ use serde::{Serialize, Serializer};
 use std::io;
 
 const MAX_LONGEST: usize = 20;
+/// A row of ZGC's statistics has an average and a maximum for each of these.
+const STATISTICS_PERIODS: usize = 4;
 const UNREADABLE: &str = "with a pause whose duration is missing";
+const FOREIGN: &str = "not written by the garbage collector";
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct GcLog {
@@ -64,18 +68,46 @@ pub struct Pause {
     pub duration_ms: f64,
 }
 
+/// Whether a line belongs to the summary of the heap, whose rows are indented and state sizes.
+pub(super) fn is_heap_summary(content: &str) -> bool {
+    let is_size = |word: &str| {
+        word.strip_suffix(['K', 'M']).is_some_and(|number| number.parse::<u64>().is_ok())
+    };
+    content.trim() == "Heap" || content.starts_with(' ') && content.split([' ', ',']).any(is_size)
+}
+
 fn is_gc_line(line: &str) -> bool {
     contains_any(line, &["[gc", "GC(", "[safepoint", "[GC ", "[Full GC", "threads were stopped"])
 }
 
 /// Without tags, a line of unified logging shows only its uptime or ZGC's columns of statistics.
 fn is_untagged_line(line: &str) -> bool {
-    let mut decorations = line.split(']').map_while(|part| part.strip_prefix('['));
     let is_uptime = |text: &str| {
         let number = text.trim().strip_suffix('s').map(|it| it.trim_end_matches(['m', 'n']));
         number.and_then(parse_decimal).is_some()
     };
-    decorations.any(is_uptime) || line.matches(" / ").count() >= 2
+    list_decorations(line).any(is_uptime) || line.matches(" / ").count() >= 2
+}
+
+fn list_decorations(line: &str) -> impl Iterator<Item = &str> {
+    line.split(']').map_while(|part| part.strip_prefix('['))
+}
+
+/// Accepts a line that states no pause, if it has the form of the collector's other output.
+fn check_detail(content: &str) -> LineResult {
+    let is_detail = match Level::find(content) {
+        // ZGC's statistics have a category named `Critical`.
+        _ if content.matches(" / ").count() == STATISTICS_PERIODS => true,
+        Some(Level::Warn | Level::Error) => return Err("with a warning or an error"),
+        // Only unified logging has levels, and it puts nothing but the tags after them.
+        Some(_) => {
+            let last = list_decorations(content).last().unwrap_or_default();
+            contains_any(content, &["][gc", "][safepoint"])
+                || Level::parse(last.trim()).is_some() && is_untagged_line(content)
+        }
+        None => is_gc_line(content) || is_untagged_line(content) || legacy::is_detail(content),
+    };
+    if is_detail { Ok(()) } else { Err(FOREIGN) }
 }
 
 fn names_collection(line: &str) -> bool {
@@ -129,17 +161,18 @@ struct Parser<'a> {
 impl Parser<'_> {
     fn read_line(&mut self, line: &Line<'_>) -> LineResult {
         let text = line.text.trim_ascii_end();
-        if let Some(message) = after(text, "GC(") {
+        if let Some(message) = after(text, "GC(").filter(|rest| rest.starts_with(char::is_numeric))
+        {
             self.is_gc_log = true;
             return self.read_collection(line, message);
         }
         let last_ms = || parse_decimal(text.strip_suffix("ms")?.rsplit(' ').next()?);
         if let Some(nanos) = word_after(text, "Total: ").filter(|_| text.contains("Safepoint")) {
             let operation = after(text, "Safepoint \"").map_or("", |rest| before(rest, "\""));
-            self.add_safepoint(line, operation, parse_decimal(nanos).map(|nanos| nanos / 1e6));
+            self.add_safepoint(line, operation, parse_decimal(nanos).map(|nanos| nanos / 1e6))?;
         } else if let Some(secs) = word_after(text, "were stopped: ") {
             let operation = std::mem::take(&mut self.operation);
-            self.add_safepoint(line, &operation, parse_decimal(secs).map(|secs| secs * 1e3));
+            self.add_safepoint(line, &operation, parse_decimal(secs).map(|secs| secs * 1e3))?;
         } else if let Some(operation) = word_after(text, "Entering safepoint region: ") {
             self.operation = copy_field(operation);
         } else if text.contains("Allocation Stall (") {
@@ -149,10 +182,8 @@ impl Parser<'_> {
             self.log.collector = Some(name.to_owned());
         } else {
             self.legacy.read_line(line).into_iter().for_each(|pause| self.add_pause(pause));
-            if !self.legacy.is_active && !is_gc_line(text) {
-                let is_known = is_untagged_line(text);
-                return if is_known { Ok(()) } else { Err("not written by the garbage collector") };
-            }
+            self.is_gc_log |= is_gc_line(text);
+            return check_detail(line.content());
         }
         self.is_gc_log = true;
         Ok(())
@@ -180,6 +211,7 @@ impl Parser<'_> {
     }
 
     fn add_pause(&mut self, pause: Pause) {
+        self.is_gc_log = true;
         if let Some(visit) = &mut self.visit {
             visit(&pause);
         }
@@ -189,11 +221,12 @@ impl Parser<'_> {
         }
     }
 
-    fn add_safepoint(&mut self, line: &Line<'_>, operation: &str, ms: Option<f64>) {
-        let longest = &mut self.stops.longest_safepoint;
-        if let Some(ms) = ms.filter(|ms| longest.as_ref().is_none_or(|it| *ms > it.duration_ms)) {
+    fn add_safepoint(&mut self, line: &Line<'_>, operation: &str, ms: Option<f64>) -> LineResult {
+        let (ms, longest) = (ms.ok_or(UNREADABLE)?, &mut self.stops.longest_safepoint);
+        if longest.as_ref().is_none_or(|known| ms > known.duration_ms) {
             *longest = Some(Pause { duration_ms: round_ms(ms), ..Pause::start(line, operation) });
         }
+        Ok(())
     }
 }
 

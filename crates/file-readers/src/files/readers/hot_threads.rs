@@ -1,6 +1,8 @@
 //! The hot threads of Elasticsearch and OpenSearch.
 
-use super::thread_dump::{Frames, is_application_frame, locate_frame, shorten_frame};
+use super::thread_dump::{
+    Frames, is_application_frame, is_bare_frame, locate_frame, shorten_frame,
+};
 use super::{Marks, Reader};
 use crate::files::report::{Content, Present, Section, row};
 use crate::input::text::{after, before, copy_field};
@@ -97,7 +99,7 @@ impl Parser {
         } else if content.contains(" snapshots sharing ") {
             self.snapshots = before(content, "/").parse().unwrap_or(1);
         } else {
-            let thread = report.threads.last_mut().filter(|_| content.ends_with(')'));
+            let thread = report.threads.last_mut().filter(|_| is_bare_frame(content));
             let thread = thread.ok_or("outside a thread's stack")?;
             let mut parsed = Frames::default();
             parsed.push(content);

@@ -18,6 +18,7 @@ const OUT_OF_MEMORY: &str = "There is insufficient memory for the Java Runtime E
 /// A crash further down is part of a log.
 const MAX_LINES_ABOVE: usize = 20;
 const MAX_FRAMES: usize = 200;
+const OTHER_PART: &str = "outside the header and the failing thread's stack";
 
 pub(crate) const READER: Reader = Reader::new("jvm-crash", "JVM crash log", detect, read);
 
@@ -151,7 +152,7 @@ impl Parser {
         match self.part {
             Part::Above => return Err("before the crash"),
             _ if content.is_empty() || self.clock.read_line(content) => {}
-            Part::Below => return Err("after the failing thread's stack"),
+            Part::Below => return Err(OTHER_PART),
             _ if starts_with_any(text, &["Native frames:", "Java frames:"]) => {
                 self.part = Part::Frames
             }
@@ -163,16 +164,28 @@ impl Parser {
                 self.crash.thread = text.split('"').nth(1).map(copy_field);
                 self.part = Part::Summary;
             }
-            Part::Header | Part::Detail if text.starts_with("---") => self.part = Part::Summary,
-            Part::Header if self.is_marked && !is_marked => return Err("outside the crash report"),
-            Part::Header | Part::Detail => self.read_header(text),
+            Part::Header | Part::Detail | Part::Summary if text.starts_with("---") => {
+                self.part = Part::Summary;
+            }
+            Part::Header | Part::Detail | Part::ProblematicFrame
+                if self.is_marked && !is_marked =>
+            {
+                return Err("outside the crash report");
+            }
+            // Without its mark, a line that states nothing of the crash may be from any program.
+            Part::Header | Part::Detail => {
+                if !self.read_header(text) && !is_marked {
+                    return Err(OTHER_PART);
+                }
+            }
             _ if text.is_empty() => {}
             Part::ProblematicFrame => {
-                self.crash.problematic_frame = Frame::parse(text, line.number).map(|it| it.name);
                 self.part = Part::Header;
+                let frame = Frame::parse(text, line.number).ok_or("not a frame")?;
+                self.crash.problematic_frame = Some(frame.name);
             }
             // JDK 8 prints the signal and the registers before the stack, and later versions after it.
-            Part::Summary => {}
+            Part::Summary => return Err(OTHER_PART),
             Part::Frames if text.starts_with("siginfo:") => self.part = Part::Below,
             Part::Frames => {
                 self.crash.add_frame(Frame::parse(text, line.number).ok_or("not a frame")?)
@@ -181,7 +194,8 @@ impl Parser {
         Ok(())
     }
 
-    fn read_header(&mut self, text: &str) {
+    /// Returns `false` if the line states nothing of the crash.
+    fn read_header(&mut self, text: &str) -> bool {
         let is_detail = replace(&mut self.part, Part::Header) == Part::Detail;
         if let Some(pid) = after(text, ", pid=") {
             self.crash.pid = before(pid, ",").parse().ok();
@@ -197,7 +211,10 @@ impl Parser {
             || starts_with_any(text, &["Native memory", "fatal error:", "guarantee(", "assert("])
         {
             self.crash.detail.get_or_insert_with(|| copy_field(text.trim_end_matches('.')));
+        } else {
+            return false;
         }
+        true
     }
 }
 

@@ -6,7 +6,7 @@ mod rebalances;
 mod versions;
 
 pub use crate::logs::level::Level;
-pub(super) use detect::has_time_and_level;
+pub(super) use detect::{describe_record_array, has_time_and_level};
 pub use rebalances::{GroupRebalances, Rebalance};
 pub use rebalances::{START_PHRASES, find_rebalancing_group};
 
@@ -126,6 +126,9 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let layout = Layout::decide(input)?;
     let parser = input.times.parser;
     let lacks_year = input.peek().lines().any(|line| parser.lacks_year(line));
+    if !layout.has_records() {
+        input.warnings.extend(describe_record_array(input.peek(), parser).map(str::to_owned));
+    }
     let mut log = Log::default();
     let mut broker_starts = Vec::new();
     let mut rebalances = Tracker::default();

@@ -74,12 +74,11 @@ fn detect(sample: &Sample<'_>) -> bool {
 fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut report = OutOfMemory::default();
     input.read_lines(|line| {
-        if let Some(process) = Process::parse(line) {
-            if report.processes.len() >= MAX_PROCESSES {
-                return Err(OVER_LIMIT);
-            }
-            report.processes.push(process);
+        let process = Process::parse(line).ok_or("without a process that ran out of memory")?;
+        if report.processes.len() >= MAX_PROCESSES {
+            return Err(OVER_LIMIT);
         }
+        report.processes.push(process);
         Ok(())
     })?;
     Ok((!report.processes.is_empty()).then(|| Content::new(report)))

@@ -3,7 +3,7 @@
 use super::Reader;
 use crate::files::histogram::Histogram;
 use crate::files::report::{Content, Present, Report, Section, ToCell, row};
-use crate::input::text::{after, copy_field};
+use crate::input::text::{after, copy_field, truncate};
 use crate::input::time::{describe_span, extend_span};
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use evidence::display::format_count;
@@ -12,6 +12,7 @@ use evidence::time::Micros;
 use kafka::{LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests};
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::io;
 
@@ -20,6 +21,7 @@ const MAX_APIS: usize = 500;
 /// Exact percentiles need every value in memory.
 const MAX_PERCENTILE_REQUESTS: u64 = 1_000_000;
 const MAX_REQUEST_BYTES: usize = 4 * 1024 * 1024;
+const NO_REQUEST: &str = "without a completed request";
 /// The first API keys, which old versions log as numbers.
 const API_NAMES: [&str; 15] = [
     "PRODUCE",
@@ -117,6 +119,7 @@ fn parse(input: &mut Input<'_>, mut parser: Parser<'_>) -> io::Result<Option<Con
     for line in parser.unreadable {
         input.skipped.add(line, "with a request that is cut off or malformed");
     }
+    parser.unrelated.into_iter().for_each(|line| input.skipped.add(line, NO_REQUEST));
     let mut log = RequestLog { percentiles: parser.times.into_table(), ..parser.log };
     if log.requests > MAX_PERCENTILE_REQUESTS {
         input.warn("The percentiles cover only the first million requests.");
@@ -133,41 +136,79 @@ struct Parser<'a> {
     times: StageTimes,
     slowest: BTreeMap<String, Vec<Request>>,
     stage_maxima: [f64; 6],
-    /// A request that may continue on the next line: its line, time and text so far.
-    pending: Option<(u32, Option<Micros>, String)>,
+    pending: Option<Pending>,
     unreadable: Vec<u32>,
+    /// Lines that turned out to follow a request, instead of continuing it.
+    unrelated: Vec<u32>,
+}
+
+/// A request that may continue on the next line.
+struct Pending {
+    line: u32,
+    at: Option<Micros>,
+    text: String,
+    continuations: Vec<Continuation>,
+}
+
+struct Continuation {
+    line: u32,
+    /// Where it starts in the text of the request.
+    offset: usize,
+}
+
+/// Inside a JSON log or a CSV export, the quotes of a request are escaped.
+fn read_escaped<T>(text: &str, mut read: impl FnMut(&str) -> Option<T>) -> Option<T> {
+    read(text)
+        .or_else(|| read(&text.replace("\\\"", "\"")))
+        .or_else(|| read(&text.replace("\"\"", "\"")))
+}
+
+impl Pending {
+    /// The last lines, without which the request reads the same.
+    fn list_surplus(&self) -> &[Continuation] {
+        let parse = |end| read_escaped(truncate(&self.text, end), LoggedRequest::parse);
+        let whole = LazyCell::new(|| parse(self.text.len()));
+        let needed = self.continuations.partition_point(|next| parse(next.offset) != *whole);
+        self.continuations.get(needed..).unwrap_or_default()
+    }
 }
 
 impl Parser<'_> {
     fn read_line(&mut self, line: &Line<'_>) -> LineResult {
-        if self.slowest.len() > MAX_APIS || self.unreadable.len() as u64 > MAX_PERCENTILE_REQUESTS {
+        let skipped = self.unreadable.len() + self.unrelated.len();
+        if self.slowest.len() > MAX_APIS || skipped as u64 > MAX_PERCENTILE_REQUESTS {
             return Err(OVER_LIMIT);
         }
         if let Some(text) = after(line.text, REQUEST_MARKER) {
             self.finish_pending();
             let at = line.parse_time();
             if self.add(line.number, at, text).is_none() {
-                self.pending = Some((line.number, at, text.to_owned()));
+                let (text, continuations) = (text.to_owned(), Vec::new());
+                self.pending = Some(Pending { line: line.number, at, text, continuations });
             }
-        } else if let Some((_, _, text)) = &mut self.pending
+        } else if let Some(Pending { text, continuations, .. }) = &mut self.pending
             && text.len() < MAX_REQUEST_BYTES
             && !line.times.has_time(line.content())
         {
+            if !line.content().trim().is_empty() && !line.is_framing() {
+                continuations.push(Continuation { line: line.number, offset: text.len() });
+            }
             text.push_str(line.content());
         } else {
             self.finish_pending();
-            return Err("without a completed request");
+            return Err(NO_REQUEST);
         }
         Ok(())
     }
 
     fn finish_pending(&mut self) {
-        let Some((line, at, text)) = self.pending.take() else { return };
-        // Inside a JSON log or a CSV export, the quotes of a request are escaped.
-        let added = (self.add(line, at, &text))
-            .or_else(|| self.add(line, at, &text.replace("\\\"", "\"")))
-            .or_else(|| self.add(line, at, &text.replace("\"\"", "\"")));
-        self.unreadable.extend(added.is_none().then_some(line));
+        let Some(pending) = self.pending.take() else { return };
+        if read_escaped(&pending.text, |text| self.add(pending.line, pending.at, text)).is_some() {
+            self.unrelated.extend(pending.list_surplus().iter().map(|next| next.line));
+        } else {
+            self.unreadable.push(pending.line);
+            self.unreadable.extend(pending.continuations.iter().map(|next| next.line));
+        }
     }
 
     /// Returns `None` if `text` is not a whole request.

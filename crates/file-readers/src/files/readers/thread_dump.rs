@@ -20,6 +20,7 @@ pub use series::Series;
 pub use stack::Stack;
 pub(crate) use stack::shorten_frame;
 pub(super) use stack::{Frames, is_application_frame, locate_frame};
+pub(super) use syntax::is_bare_frame;
 pub use thread::{Activity, ThreadState};
 
 use super::Reader;
@@ -89,7 +90,11 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
         input.warn("jcmd reported an unknown command. Before JDK 21, use Thread.print -l.");
     }
     if json::detect(input.peek()) {
-        json::read(&input.read_document()?, &input.times, &mut collector);
+        let text = input.read_document()?;
+        json::read(&text, &input.times, &mut collector);
+        for (number, _) in (1..).zip(text.lines()).filter(|(_, line)| json::is_outside(line)) {
+            input.skipped.add(number, OUTSIDE_DUMP);
+        }
     } else {
         let mut parser = text::Parser::new(&mut collector);
         input.read_lines(|line| parser.read_line(line))?;

@@ -3,7 +3,7 @@
 use super::Reader;
 use crate::files::report::{Content, Present, Report, Section};
 use crate::input::text::{contains_any, copy_field};
-use crate::input::{Input, OVER_LIMIT, Sample, find_json};
+use crate::input::{Input, OVER_LIMIT, Sample, find_json, strip_framing};
 use evidence::display::format_count;
 use kafka::{Distribution, KnownBrokers, Listing, Totals, count_announced_partitions};
 use serde::{Serialize, Serializer};
@@ -40,16 +40,23 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
 
 pub fn read_listing(input: &mut Input<'_>) -> io::Result<Option<Listing>> {
     let mut text = String::new();
-    let is_describe = input.peek().contains("Partition:");
+    let mut first_line = None;
     input.read_lines(|line| {
         if text.len() > MAX_LISTING_BYTES {
             return Err(OVER_LIMIT);
         }
-        text.extend([line.content(), "\n"]);
-        let has_fields = contains_any(line.text, &["Topic:", "Leader:", "Replicas:", "Isr:"]);
-        if has_fields || !is_describe { Ok(()) } else { Err("outside the listing") }
+        // A record of Docker may hold line breaks, which would shift the numbers of later lines.
+        text.extend([line.content().replace('\n', " ").as_str(), "\n"]);
+        first_line.get_or_insert(line.number);
+        Ok(())
     })?;
     let Some(listing) = Listing::parse(&text) else { return Ok(None) };
+    let lines = (first_line.unwrap_or(1)..).zip(text.lines()).zip(listing.read_lines());
+    for ((number, line), is_read) in lines {
+        if !is_read && !strip_framing(line).is_empty() {
+            input.skipped.add(number, "outside the listing, or incomplete");
+        }
+    }
     if let Some(complete) = listing.partitions().map(<[_]>::len) {
         let (announced, listed) =
             (count_announced_partitions(&text), text.matches("Partition:").count());

@@ -3,17 +3,15 @@
 //! A pause is a bracket that may span lines. The phases inside it print durations of their own, so
 //! only the one before its closing bracket counts.
 
-use super::{Pause, parse_decimal, round_ms};
+use super::{Pause, is_heap_summary, parse_decimal, round_ms};
 use crate::input::Line;
-use crate::input::text::starts_with_any;
+use crate::input::text::{after, contains_any, starts_with_any};
 
 /// Bounds the memory for brackets that are never closed.
 const MAX_DEPTH: usize = 32;
 
 #[derive(Default)]
 pub(super) struct Reader {
-    /// Whether the format was seen. It has many lines without a tag.
-    pub is_active: bool,
     /// The first line of each pause that did not end.
     pub broken_lines: Vec<u32>,
     open: Option<OpenPause>,
@@ -66,7 +64,6 @@ impl Reader {
             }
             _ if is_pause => {
                 self.finish();
-                self.is_active = true;
                 let pause = Pause::start(line, read_name(rest));
                 self.open =
                     Some(OpenPause { pause, inner: Vec::new(), may_contain_collection: false });
@@ -88,6 +85,29 @@ impl Reader {
         let duration_ms = round_ms(parse_decimal(number)? * 1e3);
         self.open.take().map(|open| Pause { duration_ms, ..open.pause })
     }
+}
+
+/// Whether a line has one of the forms that the JVM prints in and around a pause. They have no tag.
+pub(super) fn is_detail(content: &str) -> bool {
+    /// What the options for tenuring, the heap and the application's time print.
+    const STARTS: &[&str] = &[
+        "Desired survivor size ",
+        "age ",
+        "{Heap before GC ",
+        "Heap after GC ",
+        "Application time: ",
+    ];
+    let is_in_stamp = |ch: char| ch.is_ascii_digit() || "-+:.,T# \t".contains(ch);
+    let text = content.trim_start_matches(is_in_stamp).trim_end();
+    let is_one_phase = text.strip_prefix('[').is_some_and(|inside| {
+        inside.starts_with(char::is_uppercase) && after(inside, "]").is_none_or(str::is_empty)
+    });
+    is_one_phase
+        || text == "}"
+        || contains_any(content, &[" secs]", "K->"])
+        || starts_with_any(text, STARTS)
+        || is_heap_summary(content)
+        || is_class_histogram_row(content)
 }
 
 /// `text` follows an opening bracket.

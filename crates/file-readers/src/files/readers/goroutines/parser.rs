@@ -62,6 +62,8 @@ struct Record {
     at: Option<Micros>,
     frames: Vec<Frame>,
     created_by: Option<String>,
+    /// Whether a call was read last. Elsewhere, text such as `db.example:5432` is no location.
+    expects_location: bool,
     message: Option<Message>,
 }
 
@@ -230,12 +232,15 @@ impl Parser {
         let Some(record) = self.record.as_mut().filter(|_| !is_message()) else { return false };
         if let Some(creator) = content.strip_prefix("created by ") {
             record.created_by = Some(copy_field(before(creator, " in goroutine")));
+            record.expects_location = true;
         } else if let Some(frame) = parse_profile_frame(content).or_else(|| parse_call(content)) {
+            record.expects_location = frame.file.is_empty();
             // What follows the creator are the stacks of ancestors.
             if record.created_by.is_none() && record.frames.len() < MAX_FRAMES {
                 record.frames.push(frame);
             }
-        } else if let Some(location) = parse_location(content) {
+        } else if let Some(location) = parse_location(content).filter(|_| record.expects_location) {
+            record.expects_location = false;
             if let Some(frame) = record.frames.last_mut().filter(|it| it.file.is_empty()) {
                 (frame.file, frame.line) = location;
             }
@@ -330,7 +335,11 @@ impl Parser {
             self.warnings
                 .insert("Only the failing goroutine is shown. Set GOTRACEBACK=all to see all.");
         }
-        self.dumps.extend((dump.goroutines > 0).then_some(dump));
+        if dump.goroutines > 0 {
+            self.dumps.push(dump);
+        } else if dump.cause.is_some() {
+            self.unused_lines.push(dump.line);
+        }
     }
 
     /// Returns the dumps, and adds warnings and skipped lines to `input`.

@@ -111,6 +111,8 @@ impl Parser {
             (draft.group.state, draft.group.member_count) = (Some("Empty".to_owned()), Some(0));
         } else if line.contains("is rebalancing") {
             (draft.group.state, draft.group.member_count) = (Some("Rebalancing".to_owned()), None);
+        } else {
+            return None;
         }
         Some(())
     }
@@ -126,7 +128,9 @@ impl Parser {
             "STATE" => |group, value| group.state = Some(value),
             "COORDINATOR" | "COORDINATOR-NODE" => |group, value| group.coordinator = Some(value),
             "BALANCER" => |group, value| group.strategy = Some(value),
-            "MEMBERS" => |group, value| group.member_count = value.parse().ok(),
+            "MEMBERS" if value.trim().parse::<u64>().is_ok() => {
+                |group, value| group.member_count = value.parse().ok()
+            }
             "TOTAL-LAG" => {
                 let total = value.trim().parse().ok()?;
                 let Draft { group, is_repeated, .. } =

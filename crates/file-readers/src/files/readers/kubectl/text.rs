@@ -15,6 +15,9 @@ use std::mem::take;
 const MAX_CONTAINERS: usize = 100;
 /// A node with a problem detector has about twenty.
 const MAX_CONDITIONS: usize = 100;
+/// As in `Priority Class Name`. The longer keys of a description are those of counts.
+const MAX_USUAL_KEY_WORDS: usize = 3;
+const UNKNOWN_LINE: &str = "without a pod or an event";
 
 /// Whether only kubectl prints such a line.
 pub(super) fn is_header(content: &str) -> bool {
@@ -76,6 +79,23 @@ fn parse_command(content: &str) -> Option<&str> {
     }
 }
 
+/// Whether a line is a name and a value, as opposed to a message such as `Error: no such host`.
+/// kubectl pads most values. Without padding, as in some pastes, only plain values count.
+fn is_property(line: &Line<'_>) -> bool {
+    let Some((key, value)) = line.content().trim().split_once(':') else { return false };
+    let is_key = key.starts_with(char::is_alphabetic)
+        && key.chars().all(|ch| ch.is_alphanumeric() || " -_./".contains(ch));
+    let is_short = key.split(' ').count() <= MAX_USUAL_KEY_WORDS;
+    let is_value = value.is_empty()
+        || starts_with_any(value, &["  ", "\t"])
+        || value.strip_prefix(' ').is_some_and(|value| {
+            is_short && !value.contains(' ')
+                || value.starts_with(char::is_numeric)
+                || line.times.parser.parse_value(value).is_some()
+        });
+    is_key && is_value
+}
+
 /// What a `Reason`, `Exit Code` or `Finished` belongs to.
 #[derive(Clone, Copy, Default)]
 enum Block {
@@ -129,6 +149,8 @@ struct Parser {
     block: Block,
     /// The key and value of the line above, which may turn out to name an object or a container.
     above: (String, String),
+    /// Whether other output has come since the last property.
+    is_interrupted: bool,
 }
 
 impl Parser {
@@ -159,17 +181,28 @@ impl Parser {
             let (key, value) = (key.trim(), value.trim());
             self.read_property(key, value, row.line);
             self.above = (copy_field(key), copy_field(value));
-            self.described.as_ref().ok_or("without a pod or an event")?;
+            self.described.as_ref().ok_or(UNKNOWN_LINE)?;
             self.read_replicas(key, value, row.line.number);
+            return self.check_described(row.line);
         } else if is_table_header(content) {
             self.event_columns = EventColumns::from_header(content);
-        } else {
-            let is_continued = self.described.is_some() && content.starts_with([' ', '\t']);
-            if !is_continued && !content.trim().starts_with("----") {
-                return Err("without a pod or an event");
-            }
+        } else if !content.trim().starts_with("----") {
+            self.described.as_ref().ok_or(UNKNOWN_LINE)?;
+            return self.check_described(row.line);
         }
         Ok(())
+    }
+
+    /// Accepts a property, and the indented text that continues one.
+    fn check_described(&mut self, line: &Line<'_>) -> LineResult {
+        let content = line.content();
+        if content.trim().is_empty() {
+            return Ok(());
+        }
+        let is_continued = content.starts_with([' ', '\t']) && !self.is_interrupted;
+        self.is_interrupted = !is_continued && !is_property(line);
+        let is_broken_event = starts_with_any(content.trim_start(), &["Normal  ", "Warning  "]);
+        if self.is_interrupted || is_broken_event { Err(UNKNOWN_LINE) } else { Ok(()) }
     }
 
     /// Reads counts such as `3 desired | 0 available`.

@@ -4,7 +4,7 @@ use super::Level;
 use crate::files::readers::READERS;
 use crate::input::{Line, Sample, find_json};
 use crate::logs::record::{find_record_indentation, is_untimed_entry};
-use evidence::logs::entries::{LogRecord, scan_entries};
+use evidence::logs::entries::{LogRecord, LogTimeParser, scan_entries};
 use evidence::logs::stack_trace::is_trace_line;
 use serde_json::Value;
 
@@ -39,6 +39,18 @@ pub(super) fn has_nested_messages(sample: &Sample<'_>) -> bool {
     let records = sample.times.parser.parse_json(&first);
     records.iter().any(|record| record.level.is_some())
         && scan_entries(json, sample.options.recorded_at, drop).is_err()
+}
+
+/// A warning for a JSON array of log records, which is read without their levels.
+pub(crate) fn describe_record_array(text: &str, parser: LogTimeParser) -> Option<&'static str> {
+    let items = find_json(text)?.strip_prefix('[')?;
+    let first = serde_json::Deserializer::from_str(items).into_iter::<Value>().next()?.ok()?;
+    let first = first.to_string();
+    let has_level = parser.parse_json(&first).iter().any(|record| record.level.is_some());
+    has_level.then_some(
+        "This log is one JSON array, so its errors and warnings are not counted. Save one record \
+         per line, as jq -c '.[]' does.",
+    )
 }
 
 pub(crate) fn has_time_and_level(line: &Line<'_>) -> bool {

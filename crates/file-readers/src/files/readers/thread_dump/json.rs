@@ -6,6 +6,7 @@ use super::ThreadState;
 use super::collector::Collector;
 use super::stack::Frames;
 use super::thread::{HeldLock, Thread, Wait};
+use crate::input::strip_framing;
 use crate::input::text::{after, before, copy_field};
 use crate::input::time::TimeReader;
 use serde::Deserialize;
@@ -17,6 +18,13 @@ const JDK_ROOT: &str = "\"threadDump\"";
 pub(super) fn detect(text: &str) -> bool {
     text.contains(JDK_ROOT) && text.contains("\"threadContainers\"")
         || text.contains("\"threadState\"") && text.contains("\"stackTrace\"")
+}
+
+/// Whether a line is other text around the JSON, such as a log entry.
+pub(super) fn is_outside(line: &str) -> bool {
+    let start = line.trim_start_matches([' ', '\t', '[', ',']);
+    let is_json = start.is_empty() || start.starts_with(['"', '{', '}', ']']);
+    !is_json && !start.starts_with("null") && !detect(line) && !strip_framing(line).is_empty()
 }
 
 pub(super) fn read(text: &str, times: &TimeReader, collector: &mut Collector) {

@@ -134,7 +134,6 @@ pub(super) enum Detail<'a> {
 impl<'a> Detail<'a> {
     pub fn parse(line: &'a str) -> Option<Self> {
         const OTHERS: &[&str] = &[
-            "None",
             "No compile task",
             "Compiling:",
             "Carrying virtual",
@@ -157,7 +156,7 @@ impl<'a> Detail<'a> {
         let item = line.trim_start_matches(['-', '*', '\u{2022}', '\u{2013}', ' ', '\t']);
         if starts_with_any(item, &["Locked ownable", "Locked synchronizers", "Number of locked"]) {
             Some(Self::Synchronizers)
-        } else if starts_with_any(item, OTHERS) {
+        } else if item == "None" || starts_with_any(item, OTHERS) {
             Some(Self::Other)
         } else if line == "..." {
             Some(Self::Ellipsis)
@@ -210,8 +209,8 @@ pub(super) fn is_debugger_frame(text: &str) -> bool {
     text.contains(") @bci=")
 }
 
-/// JDK 21's `Thread.dump_to_file` prints frames without `at`.
-fn is_bare_frame(line: &str) -> bool {
+/// JDK 21's `Thread.dump_to_file` and hot threads print frames without `at`.
+pub(crate) fn is_bare_frame(line: &str) -> bool {
     let name = before(line, "(");
     line.ends_with(')') && !name.contains(' ') && name.contains('.')
 }

@@ -5,7 +5,8 @@ use super::stack::{Frames, is_wait_frame};
 use super::syntax::{Detail, Header, is_debugger_frame, split_javacore_tag};
 use super::thread::{HeldLock, Thread};
 use super::{Deadlock, OUTSIDE_DUMP, TITLE, ThreadState};
-use crate::input::text::{after, before, contains_any, copy_field, starts_with_any};
+use crate::files::readers::gc_log::is_heap_summary;
+use crate::input::text::{after, before, copy_field, starts_with_any};
 use crate::input::{Line, LineResult};
 use evidence::time::Micros;
 use std::collections::HashSet;
@@ -130,14 +131,15 @@ impl<'a> Parser<'a> {
             "3XMTHREADINFO" | "3XMTHREADBLOCK" | "5XESTACKTRACE" => {
                 return self.read_text(line, text);
             }
-            _ => {}
+            "NULL" | "0SECTION" => {}
+            _ if matches!(tag.get(1..3), Some("XM" | "XE")) => {}
+            _ => return Err("in other sections of the javacore"),
         }
         Ok(())
     }
 
     /// Reads the lines around the threads. Returns `false` for any other line.
     fn read_structure(&mut self, line: &Line<'_>, text: &str) -> bool {
-        const HEAP: &[&str] = &["Heap", " used", "region size", "size classes", "Cache  "];
         const DEBUGGER: &[&str] = &[
             "Debugger attached",
             "Server compiler detected",
@@ -171,7 +173,8 @@ impl<'a> Parser<'a> {
             let is_preamble = text.starts_with(|ch: char| ch.is_ascii_digit())
                 && text.len() < 40
                 && !text.contains(' ');
-            return is_preamble || self.progress.part == Part::Trailer && contains_any(text, HEAP);
+            return is_preamble
+                || self.progress.part == Part::Trailer && is_heap_summary(line.content());
         }
         true
     }
@@ -195,7 +198,7 @@ impl<'a> Parser<'a> {
         } else if text.starts_with("Found a total of ") {
             // The debugger reports deadlocks before the threads.
             self.progress.part = Part::Threads;
-        } else if text.starts_with("Found ") {
+        } else if text.starts_with("Found ") && text.contains("deadlock") {
             self.progress.part = Part::Trailer;
         } else if let Some(name) = after(text, "which is held by \"")
             && let Some(Deadlock { threads, .. }) = self.collector.current.dump.deadlocks.last_mut()
@@ -206,6 +209,9 @@ impl<'a> Parser<'a> {
                 threads.push(name);
                 threads.sort();
             }
+        } else {
+            return starts_with_any(text, &["===", "\"", "waiting "])
+                || Detail::parse(text).is_some();
         }
         true
     }
