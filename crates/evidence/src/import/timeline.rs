@@ -1,47 +1,48 @@
 //! Parses timeline entries pasted from a chat or notes as `HH:MM text` lines.
 
+mod chat;
 mod code;
 mod dates;
+mod days;
 mod layout;
 mod markup;
 mod status_page;
 mod unknown_time;
 mod zones;
 
-use crate::formats::skipped::Skipped;
 use crate::time::written::{self, Clock};
 use crate::time::{Micros, Zone};
-use chrono::{DateTime, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike, Weekday};
+use chrono::{DateTime, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike, Weekday};
 use dates::{NumericDates, explain_ambiguity};
 use layout::{Block, Kind};
 use unknown_time::BlankClock;
 use zones::{Stated, parse_zone};
 
 const MAX_HEADING_WORDS: usize = 50;
-const MAX_LINES: usize = 500;
+const MAX_ENTRIES: usize = 500;
+/// The zone of an entry is among its first words, as in `10 Sep 3:18 PM PDT`.
+const MAX_PREFIX_WORDS: usize = 6;
 /// A time up to this many hours before the previous line is out of order. An even earlier time
 /// belongs to the next day.
 const OUT_OF_ORDER_HOURS: i64 = 3;
-/// How far a line's own zone can be ahead of the default zone.
-const MAX_ZONE_LEAD_SECS: i64 = 14 * 3_600;
-/// Bullets and brackets that may precede a time.
-const BULLETS: [char; 5] = ['[', '-', '*', ' ', '\u{2022}'];
 /// Characters that may separate a time from its text.
 const SEPARATORS: [char; 8] = ['|', ']', ':', '-', '\u{2013}', '\u{2014}', ' ', ','];
 /// Words that mark a time as approximate. A word is listed before any word that is its prefix.
 const APPROXIMATIONS: [&str; 10] =
     ["about", "approximately", "approx", "around", "roughly", "circa", "ca", "c.", "~", "\u{2248}"];
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// Every line with text is part of an entry or is listed as skipped.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Paste {
-    /// Each with its author, which is empty unless the entry is a chat message.
-    pub entries: Vec<(PastedEntry, String)>,
-    /// The code, images and remarks that belong to no entry, and the entries with an unknown time.
-    pub skipped: Skipped,
+    pub entries: Vec<PastedEntry>,
+    /// In the order of their lines.
+    pub skipped: Vec<SkippedLine>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PastedEntry {
+    /// The one-based number of the line.
+    pub line: usize,
     /// The time of the event, or the start of a range.
     pub at: Micros,
     /// The end of a range.
@@ -52,16 +53,24 @@ pub struct PastedEntry {
     pub seconds: bool,
     /// Whether the line specifies its own time zone.
     pub zoned: bool,
+    /// Empty unless the entry is a chat message.
+    pub author: String,
     pub text: String,
 }
 
-/// A line that could not be parsed.
+/// A line that adds no entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BadLine {
-    /// The 1-based line number.
+pub struct SkippedLine {
+    /// The one-based number of the line.
     pub line: usize,
-    /// The error message.
+    /// The line and those that continue it.
+    pub text: String,
+    /// Empty unless the line starts a chat message.
+    pub author: String,
+    /// A clause such as `the time is unknown`.
     pub why: String,
+    /// Whether it may have been meant as an entry, unlike a heading, code or a reaction.
+    pub is_entry: bool,
 }
 
 /// Parses lines that are roughly in chronological order, starting on `day`.
@@ -70,111 +79,63 @@ pub struct BadLine {
 /// `about` and a date (`2026-09-10 13:18`, `10 Sep 13:18`). Times are in `zone` unless the line
 /// specifies another (`13:18 UTC`, `15:18 +02:00`). If `zone` is UTC and the first line names a
 /// zone, later lines inherit it. Markdown, wrapped lines, a time above its text, and text copied from
-/// a chat or a status page are accepted too. The text after a time keeps its Markdown. A line with
-/// an unknown time, such as `13:??`, is left out.
+/// a chat or a status page are accepted too. The text after a time keeps its Markdown.
 ///
 /// A time more than three hours before the previous line belongs to the next day. A smaller step
 /// back is treated as out of order and does not change the date. A line with only a date sets the
 /// earliest date of the following lines. A date without a year resolves to its latest occurrence up
 /// to `now`, and at most 300 days after the previous line.
-///
-/// # Errors
-/// Returns all invalid lines, and no entries, if any line is invalid.
-pub fn parse_entries(
-    text: &str,
-    day: Option<NaiveDate>,
-    zone: &Zone,
-    now: Micros,
-) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
-    let entries = parse_entries_with_authors(text, day, zone, now)?;
-    Ok(entries.into_iter().map(|(entry, _)| entry).collect())
-}
-
-/// Like [`parse_entries`], with the author of each chat message. Other entries have an empty one.
-///
-/// # Errors
-/// The same as [`parse_entries`].
-pub fn parse_entries_with_authors(
-    text: &str,
-    day: Option<NaiveDate>,
-    zone: &Zone,
-    now: Micros,
-) -> Result<Vec<(PastedEntry, String)>, Vec<BadLine>> {
-    parse_paste(text, day, zone, now).map(|paste| paste.entries)
-}
-
-/// Like [`parse_entries_with_authors`], and lists the lines that were left out.
-///
-/// # Errors
-/// The same as [`parse_entries`].
-pub fn parse_paste(
-    text: &str,
-    day: Option<NaiveDate>,
-    zone: &Zone,
-    now: Micros,
-) -> Result<Paste, Vec<BadLine>> {
-    let text = &text.replace("\r\n", "\n").replace('\r', "\n");
+pub fn parse_paste(text: &str, day: Option<NaiveDate>, zone: &Zone, now: Micros) -> Paste {
+    let text = &normalize(text);
     let mut parser = LineParser {
         zone,
         stated_offset: None,
         inherits_offset: zone.name == "UTC",
+        zone_error: None,
         dates: NumericDates::infer(text, day),
         ambiguous_date: None,
         now,
+        today: to_local(zone, now).unwrap_or_default().date(),
         base_date: day,
         previous: None,
         meridiem: None,
     };
-    let mut entries = Vec::new();
-    let mut errors = Vec::new();
-    let mut skipped = Skipped::default();
-    let mut first_unknown_time = None;
     let blocks = layout::split_blocks(text, &parser);
+    parser.infer_today(&blocks);
     let last_entry = blocks.iter().rposition(|block| block.kind == Kind::Entry);
-    for (index, Block { line, text, author, kind }) in blocks.into_iter().enumerate() {
-        if entries.len() >= MAX_LINES && kind == Kind::Entry {
-            errors.push(BadLine {
-                line,
-                why: format!("more than {MAX_LINES} lines; paste the rest separately"),
-            });
-            break;
-        }
-        let mut skip = |reason| {
-            skipped.add(u32::try_from(line).unwrap_or(u32::MAX), reason);
-            Ok(None)
-        };
-        let parsed = match kind {
-            Kind::Entry => parser.pass_unknown_time(&text).and_then(|is_unknown| {
-                if !is_unknown {
-                    return parser.parse(&text);
-                }
-                first_unknown_time.get_or_insert(line);
-                skip("with an unknown time")
-            }),
-            Kind::Heading => parser.read_heading(&text).map(|()| None),
-            Kind::UnreadableHeading => Err(format!(
-                "the heading \"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18",
-                excerpt(&text)
-            )),
-            // Skipping `The next day:` could misdate what follows.
-            Kind::Remark if Some(index) < last_entry && parser.mentions_day_or_zone(&text) => {
-                parser.parse(&text)
+    let mut paste = Paste::default();
+    for (index, block) in blocks.into_iter().enumerate() {
+        let read = parser.read_block(&block);
+        let Block { line, text, author, kind } = block;
+        let mut why = match read {
+            Ok(entry) if paste.entries.len() < MAX_ENTRIES => {
+                paste.entries.push(entry);
+                continue;
             }
-            Kind::Remark => skip("without a time"),
-            Kind::Code => skip("of code"),
-            Kind::Markup => skip("with an image or HTML"),
+            Ok(_) => format!("one paste adds at most {MAX_ENTRIES} entries"),
+            Err(why) => why,
         };
-        match parsed {
-            Ok(entry) => entries.extend(entry.map(|entry| (entry, author))),
-            Err(why) => errors.push(BadLine { line, why }),
+        let is_prose = matches!(kind, Kind::Entry | Kind::Remark) && !parser.starts_entry(&text);
+        if is_prose && Some(index) < last_entry && parser.mentions_day_or_zone(&text) {
+            why.push_str("; it mentions a day or zone, so check the times below it");
         }
+        let is_entry = kind == Kind::Entry && !parser.is_lone_day(&text);
+        paste.skipped.push(SkippedLine { line, text, author, why, is_entry });
     }
-    if let Some(line) = first_unknown_time.filter(|_| entries.is_empty() && errors.is_empty()) {
-        let why = "no line has a known time; give an estimate such as about 13:18".to_owned();
-        errors.push(BadLine { line, why });
-    }
-    errors.sort_by_key(|error| error.line);
-    if errors.is_empty() { Ok(Paste { entries, skipped }) } else { Err(errors) }
+    paste.skipped.sort_by_key(|skipped| skipped.line);
+    paste
+}
+
+/// Replaces the line ends, spaces, hyphens and invisible marks that other programs put in a text.
+fn normalize(text: &str) -> String {
+    let simplify = |letter: char| match letter {
+        '\r' | '\n' => Some('\n'),
+        '\0' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{feff}' => None,
+        '\u{2010}' | '\u{2011}' => Some('-'),
+        _ if letter.is_whitespace() && letter != '\t' => Some(' '),
+        _ => Some(letter),
+    };
+    text.replace("\r\n", "\n").chars().filter_map(simplify).collect()
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -190,10 +151,14 @@ struct LineParser<'a> {
     stated_offset: Option<i32>,
     /// Whether the next zone on a line also applies to later lines.
     inherits_offset: bool,
+    /// Why the zone that was set for the following lines is unusable. They then need their own.
+    zone_error: Option<String>,
     dates: NumericDates,
-    /// The date of the latest heading, if it is ambiguous. The lines below then need their own dates.
+    /// The latest date, if it is ambiguous. The lines below then need their own dates.
     ambiguous_date: Option<String>,
     now: Micros,
+    /// The day on which the text was copied.
+    today: NaiveDate,
     /// The most recent explicit date.
     base_date: Option<NaiveDate>,
     previous: Option<Micros>,
@@ -202,14 +167,21 @@ struct LineParser<'a> {
 }
 
 impl LineParser<'_> {
-    fn parse_day<'a>(&self, text: &'a str) -> Option<(NaiveDate, &'a str)> {
-        written::day(text, self.latest_day(), None).or_else(|| self.dates.parse(text))
-    }
-
-    /// Returns what follows a leading date. An ambiguous date counts too, so that it is reported.
-    fn strip_day<'a>(&self, text: &'a str) -> Option<&'a str> {
-        let after_ambiguous = || self.dates.split_ambiguous(text).map(|(_, rest)| rest);
-        self.parse_day(text).map(|(_, rest)| rest).or_else(after_ambiguous)
+    /// Fails with the reason why the block adds no entry.
+    fn read_block(&mut self, block: &Block) -> Result<PastedEntry, String> {
+        let why = match block.kind {
+            Kind::Entry if self.pass_unknown_time(block)? => "the time is unknown",
+            Kind::Entry => return self.parse(block),
+            Kind::Heading => {
+                self.read_heading(&block.text);
+                "this is a heading"
+            }
+            Kind::Remark => "the line has no time",
+            Kind::Code => "this is code",
+            Kind::Markup => "this is an image or HTML",
+            Kind::Footer => "this belongs to the reactions or replies below a message",
+        };
+        Err(why.to_owned())
     }
 
     fn starts_entry(&self, line: &str) -> bool {
@@ -263,55 +235,70 @@ impl LineParser<'_> {
     }
 
     /// Applies the date and zone that a heading mentions.
-    fn read_heading(&mut self, heading: &str) -> Result<(), String> {
-        let tails = || list_tails(heading);
-        if let Some((day, _)) = tails().find_map(|tail| self.parse_day(tail)) {
+    fn read_heading(&mut self, heading: &str) {
+        let tails: Vec<&str> = list_tails(heading).collect();
+        if let Some((day, _)) = tails.iter().find_map(|tail| self.parse_date(tail)) {
             (self.base_date, self.previous) = (Some(day), None);
-        } else if let Some((date, _)) = tails().find_map(|tail| self.dates.split_ambiguous(tail)) {
+        } else if let Some((date, _)) = tails.iter().find_map(|it| self.dates.split_ambiguous(it)) {
             (self.base_date, self.ambiguous_date) = (None, Some(date.to_owned()));
         }
-        if let Some((mins, _)) = tails().find_map(written::zone) {
-            (self.stated_offset, self.inherits_offset) = (Some(mins), false);
-        } else if let Some((name, _)) = tails().find_map(written::ambiguous_zone) {
-            zones::check_abbreviation(name, self.zone, None)?;
-            self.stated_offset = None;
-        } else if self.zone.name == "UTC" {
-            tails().try_for_each(zones::reject_region)?;
-            if heading.to_ascii_lowercase().contains("times ") {
-                return Err(format!(
-                    "\"{}\" names no known time zone; enter the zone",
-                    excerpt(heading)
-                ));
-            }
+        if self.read_zone(&tails) {
+            self.inherits_offset = false;
+        } else if self.zone.name == "UTC" && promises_zone(heading) {
+            self.zone_error = Some("a heading names no known time zone; enter the zone".to_owned());
         }
-        Ok(())
     }
 
-    /// Returns `None` for a line that contains only a date.
-    fn parse(&mut self, line: &str) -> Result<Option<PastedEntry>, String> {
+    /// Sets the zone of the following lines, if one of the texts starts with a zone.
+    fn read_zone(&mut self, tails: &[&str]) -> bool {
+        let tails = || tails.iter().copied();
+        (self.stated_offset, self.zone_error) =
+            if let Some((mins, _)) = tails().find_map(written::zone) {
+                (Some(mins), None)
+            } else if let Some((name, _)) = tails().find_map(written::ambiguous_zone) {
+                (None, zones::check_abbreviation(name, self.zone, None).err())
+            } else if let Err(why) = tails().try_for_each(zones::reject_region)
+                && self.zone.name == "UTC"
+            {
+                (None, Some(why))
+            } else {
+                return false;
+            };
+        true
+    }
+
+    /// A line that adds no entry still sets the date and zone of the following lines.
+    fn parse(&mut self, block: &Block) -> Result<PastedEntry, String> {
+        let line = block.text.as_str();
         let (about, rest) = strip_approximation(line);
         if let Some((date, _)) = self.dates.split_ambiguous(rest) {
+            (self.base_date, self.ambiguous_date) = (None, Some(date.to_owned()));
             return Err(explain_ambiguity(date));
         }
         let day = self.parse_day(rest);
-        if let Some((day, rest)) = day
-            && rest.trim_start_matches(SEPARATORS).is_empty()
-        {
+        if let Some((day, _)) = day.filter(|_| self.is_lone_day(line)) {
             (self.base_date, self.previous) = (Some(day), None);
-            return Ok(None);
+            return Err("this line only sets the date".to_owned());
         }
         let (day, rest, is_iso) =
             match day.and_then(|(day, rest)| Some((day, rest, written::after_day(rest)?))) {
                 Some((day, gap, rest)) => (Some(day), rest, gap.starts_with(['T', 't'])),
                 None => (None, rest, false),
             };
+        if day.is_some() && day != self.base_date {
+            (self.base_date, self.previous) = (day, None);
+        }
         let (about_time, rest) = strip_approximation(rest);
-        let Some(time) = TimePrefix::parse(rest, is_iso, self.zone)? else {
-            return Err(format!(
-                "\"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18",
-                excerpt(line)
-            ));
-        };
+        let time = TimePrefix::parse(rest, is_iso, self.zone).and_then(|time| {
+            time.ok_or_else(|| "the line does not begin with a time such as 13:18".to_owned())
+        });
+        if time.is_err() && self.inherits_offset && self.starts_entry(line) {
+            // A bare offset may be the end of a range.
+            let tails =
+                list_tails(rest).take(MAX_PREFIX_WORDS).filter(|it| !it.starts_with(['+', '-']));
+            self.read_zone(&tails.collect::<Vec<_>>());
+        }
+        let time = time?;
         let hour = time.start.time.hour();
         let is_ambiguous = match self.meridiem {
             None => false,
@@ -321,23 +308,18 @@ impl LineParser<'_> {
         if time.start.has_meridiem {
             self.meridiem = Some(if hour < 12 { Meridiem::Am } else { Meridiem::Pm });
         } else if is_ambiguous && day.is_none() {
-            return Err(format!(
-                "\"{}\" may be AM or PM; specify which, as in the previous lines",
-                excerpt(line)
-            ));
+            return Err("the time may be AM or PM; write which".to_owned());
         }
         let (about_text, text) = strip_bracketed_approximation(strip_separators(time.text));
         let about = about || about_time || about_text;
-        if text.is_empty() {
-            return Err(format!("\"{}\" has a time but no description", excerpt(line)));
-        }
         let offset_mins = match time.zone {
             Some(Stated::Offset(mins)) => Some(mins),
             Some(Stated::Abbreviation(_) | Stated::Chosen) => None,
-            None => self.stated_offset,
+            None => self.zone_error.clone().map_or(Ok(self.stated_offset), Err)?,
         };
         if self.inherits_offset {
             (self.stated_offset, self.inherits_offset) = (offset_mins, offset_mins.is_some());
+            self.zone_error = None;
         }
         let explicit_zone = offset_mins.map(Zone::fixed);
         let zone = explicit_zone.as_ref().unwrap_or(self.zone);
@@ -350,10 +332,7 @@ impl LineParser<'_> {
                 if let Some(date) = &self.ambiguous_date {
                     return Err(explain_ambiguity(date));
                 }
-                return Err(format!(
-                    "\"{}\" has no date; enter the date of the first line, or write 2026-09-10 13:18",
-                    excerpt(line)
-                ));
+                return Err("the line has no date; enter the date of the first line".to_owned());
             }
         };
         let at = to_utc(start, zone)?;
@@ -362,24 +341,13 @@ impl LineParser<'_> {
         }
         let until =
             time.end.map(|end| to_utc(next_occurrence(start, end.time), zone)).transpose()?;
-        (self.base_date, self.previous) = (day.or(self.base_date), Some(at));
+        self.previous = Some(at);
+        if text.is_empty() {
+            return Err("the line has a time but no description".to_owned());
+        }
         let (seconds, zoned) = (time.start.within_secs == 1, explicit_zone.is_some());
-        Ok(Some(PastedEntry { at, until, about, seconds, zoned, text: text.to_owned() }))
-    }
-
-    /// The upper bound for a date without a year. Around New Year, previous lines determine the
-    /// year.
-    fn latest_day(&self) -> NaiveDate {
-        let previous = self
-            .previous
-            .and_then(|previous| to_local(self.zone, previous))
-            .map(|previous| previous.date())
-            .or(self.base_date);
-        // An out-of-order line is at most two months earlier, and no line is in the future.
-        let horizon = previous.and_then(|previous| previous.checked_add_days(Days::new(300)));
-        let today =
-            to_local(self.zone, self.now.plus_secs(MAX_ZONE_LEAD_SECS)).map(|now| now.date());
-        horizon.into_iter().chain(today).min().unwrap_or_default()
+        let (author, text) = (block.author.clone(), text.to_owned());
+        Ok(PastedEntry { line: block.line, at, until, about, seconds, zoned, author, text })
     }
 
     /// The earliest possible local time of a line without a date.
@@ -435,6 +403,13 @@ fn list_tails(text: &str) -> impl Iterator<Item = &str> {
     [0].into_iter().chain(starts).filter_map(|start| text.get(start..))
 }
 
+/// Whether a heading sets out to name the zone, as `Timeline (all times local)` does.
+fn promises_zone(heading: &str) -> bool {
+    let lowercase = heading.to_ascii_lowercase();
+    lowercase.contains("(times ")
+        || lowercase.contains("times ") && list_tails(heading).any(layout::is_zone_note)
+}
+
 /// Removes a leading word in any case, with its period and the spaces after it.
 fn strip_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
     let (start, rest) = text.split_at_checked(word.len())?;
@@ -446,12 +421,19 @@ fn strip_approximate_word(text: &str) -> Option<&str> {
     APPROXIMATIONS.into_iter().find_map(|word| strip_word(text, word))
 }
 
+/// Whether a character may precede a time without qualifying it, as a mathematical sign would.
+fn is_bullet(letter: char) -> bool {
+    let is_symbol = !letter.is_ascii() && !letter.is_alphanumeric();
+    matches!(letter, '[' | '-' | '*' | ' ')
+        || is_symbol && !('\u{2200}'..='\u{22ff}').contains(&letter)
+}
+
 /// Returns whether a line is marked as approximate, and its text from the time on.
 fn strip_approximation(line: &str) -> (bool, &str) {
-    let line = line.trim_start_matches(BULLETS);
+    let line = line.trim_start_matches(is_bullet);
     let line = strip_word(line, "at").unwrap_or(line);
     let rest = strip_approximate_word(line);
-    (rest.is_some(), rest.unwrap_or(line).trim_start_matches(BULLETS))
+    (rest.is_some(), rest.unwrap_or(line).trim_start_matches(is_bullet))
 }
 
 /// Like [`strip_approximation`], for the `(approx.)` after a time.
@@ -486,8 +468,4 @@ fn to_local(zone: &Zone, at: Micros) -> Option<NaiveDateTime> {
 
 fn to_utc(local: NaiveDateTime, zone: &Zone) -> Result<Micros, String> {
     zone.to_utc(Micros(local.and_utc().timestamp_micros())).map_err(|error| error.to_string())
-}
-
-fn excerpt(line: &str) -> String {
-    line.chars().take(40).collect()
 }

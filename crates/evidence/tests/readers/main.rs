@@ -11,6 +11,7 @@
 
 mod cases;
 mod changes;
+mod chats;
 mod code;
 mod conditions;
 mod entries;

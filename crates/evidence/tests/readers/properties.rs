@@ -2,7 +2,7 @@
 
 use crate::support::load;
 use evidence::import::paste::{KnownSource, read as read_paste};
-use evidence::import::timeline::parse_entries;
+use evidence::import::timeline::parse_paste;
 use evidence::logs::entries::{entries, of_sentence};
 use evidence::query::{SourceKind, promql};
 use evidence::reading::{MAX_SUMMARY_BYTES, Outcome, Reading};
@@ -192,7 +192,7 @@ proptest! {
         let _ = parse_timestamp(&format!("now{text}"), Micros(now));
         let _ = parse_duration(&text);
         for text in [format!("13:18{text}"), format!("10 Sep {text}"), text.clone()] {
-            let _ = (parse_entries(&text, None, &Zone::utc(), Micros(now)), Zone::utc().read(&text, Micros(now)));
+            let _ = (parse_paste(&text, None, &Zone::utc(), Micros(now)), Zone::utc().read(&text, Micros(now)));
             let _ = (entries(&text, Micros(now)), of_sentence(&text, Micros(now)));
         }
         let _ = (promql::check(&text), promql::metric_names(&text), promql::component(&text));

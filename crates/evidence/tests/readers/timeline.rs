@@ -1,7 +1,6 @@
 //! Pasted lines of `HH:MM text`.
 
-use chrono::NaiveDate;
-use evidence::import::timeline::{BadLine, PastedEntry, parse_entries, parse_paste};
+use evidence::import::timeline::{Paste, PastedEntry, SkippedLine, parse_paste};
 use evidence::time::{Micros, Zone, parse_timestamp, read_offset, read_zone};
 
 fn at(text: &str) -> Micros {
@@ -9,9 +8,23 @@ fn at(text: &str) -> Micros {
 }
 
 /// Parses `text` as of 17 December 2026. `day` is the date of the first line and may be empty.
-fn read(text: &str, day: &str, zone: &Zone) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
-    let day: Option<NaiveDate> = (!day.is_empty()).then(|| day.parse().expect("a day"));
-    parse_entries(text, day, zone, at("2026-12-17 12:00Z"))
+fn paste(text: &str, day: &str, zone: &Zone) -> Paste {
+    let day = (!day.is_empty()).then(|| day.parse().expect("a day"));
+    parse_paste(text, day, zone, at("2026-12-17 12:00Z"))
+}
+
+/// Fails with the skipped lines that look like entries, if there are any.
+fn read(text: &str, day: &str, zone: &Zone) -> Result<Vec<PastedEntry>, Vec<SkippedLine>> {
+    let Paste { entries, mut skipped } = paste(text, day, zone);
+    skipped.retain(|line| line.is_entry);
+    if skipped.is_empty() { Ok(entries) } else { Err(skipped) }
+}
+
+/// Each entry as `time text`, and then each skipped line as `number text: reason`.
+fn describe(text: &str, day: &str) -> Vec<String> {
+    let Paste { entries, skipped } = paste(text, day, &Zone::utc());
+    let entries = entries.iter().map(|it| format!("{} {}", it.at.short(), it.text));
+    entries.chain(skipped.iter().map(|it| format!("{} {}: {}", it.line, it.text, it.why))).collect()
 }
 
 /// Returns the UTC time and text of each entry.
@@ -243,13 +256,8 @@ fn am_pm_marker_can_touch_the_range_dash() {
 #[test]
 fn zone_ahead_of_the_default_can_be_on_the_next_day() {
     let now = at("2026-09-10 22:30Z");
-    let entries = parse_entries(
-        "10 Sep 23:50 CEST blocks\n11 Sep 00:20 CEST restarted",
-        None,
-        &Zone::utc(),
-        now,
-    )
-    .expect("both");
+    let text = "10 Sep 23:50 CEST blocks\n11 Sep 00:20 CEST restarted";
+    let entries = parse_paste(text, None, &Zone::utc(), now).entries;
     assert_eq!(entries[1].at, at("2026-09-10 22:20Z"));
 }
 
@@ -319,13 +327,13 @@ fn code_images_and_remarks_are_skipped_and_listed() {
             "{text}"
         );
     }
-    let paste = parse_paste(&format!("{WITH_OUTPUT}\nDone."), None, &Zone::utc(), at("2026-12-17"));
     assert_eq!(
-        paste.unwrap().skipped.describe("line"),
+        describe(&format!("{WITH_OUTPUT}\nDone.\n# Lessons"), "")[3..],
         [
-            "Skipped 1 line of code (line 4).",
-            "Skipped 1 line with an image or HTML (line 9).",
-            "Skipped 1 line without a time (line 13)."
+            "4 pool is empty, giving up after 30 s: this is code",
+            "9 ![Errors per minute](errors.png): this is an image or HTML",
+            "13 Done.: the line has no time",
+            "14 Lessons: this is a heading",
         ]
     );
 }
@@ -354,8 +362,8 @@ fn fences_around_the_timeline_or_without_an_end_hide_nothing() {
 }
 
 #[test]
-fn a_mistyped_entry_or_a_new_day_is_not_a_remark() {
-    for line in ["8.25 Raised", "Tue 08:25 Raised", "- Raised", "The next day:", "On 9 April:"] {
+fn a_mistyped_entry_is_not_a_remark() {
+    for line in ["8.25 Raised", "Tu 08:25 Raised", "- Raised"] {
         assert_eq!(list_bad_lines(&format!("08:10 Fails\n\n{line}\n\n08:31 Works")), [3], "{line}");
     }
 }
@@ -448,7 +456,7 @@ fn a_time_may_stand_above_its_text() {
 
 #[test]
 fn the_text_below_a_time_hides_no_mistyped_time_or_new_day() {
-    for line in ["8.20", "Tue 08:20", "The next day:"] {
+    for line in ["8.20", "Tue 08:20", "Wednesday morning:"] {
         assert_eq!(list_bad_lines(&format!("08:12\nFails\n{line}\n08:31\nWorks")), [3], "{line}");
     }
 }
@@ -494,8 +502,8 @@ fn a_post_mortem_is_an_update_if_it_has_a_time() {
 #[test]
 fn the_title_and_footer_of_a_status_page_are_listed_as_skipped() {
     let text = format!("Ticket sales fail\n{STATUS_PAGE}This incident affected: Desk.");
-    let paste = parse_paste(&text, None, &Zone::utc(), at("2026-12-17")).expect("two updates");
-    assert_eq!((paste.entries.len(), paste.skipped.count()), (2, 2));
+    let Paste { entries, skipped } = paste(&text, "", &Zone::utc());
+    assert_eq!((entries.len(), skipped.len()), (2, 2));
 }
 
 #[test]
@@ -566,7 +574,7 @@ fn a_wrapped_entry_keeps_its_whole_text() {
 
 #[test]
 fn a_long_entry_hides_no_mistyped_time_or_new_day() {
-    for line in ["22.25 Raised", "Thu 24 Sep 06:05 It is raised.", "- Raised", "The next day:"] {
+    for line in ["22.25 Raised", "Do 24 Sep 06:05 It is raised.", "- Raised", "Thursday morning:"] {
         assert_eq!(list_bad_lines(&WRAPPED.replace("northern belt.", line)), [2], "{line}");
     }
 }
@@ -618,11 +626,9 @@ fn a_line_with_an_unknown_time_is_skipped_and_listed() {
     {
         for layout in ["TIME Text\n", "- **TIME** Text\n", "| TIME | Text |\n"] {
             let text = ["08:10", time, "08:31"].map(|time| layout.replace("TIME", time)).concat();
-            let day = "2026-04-07".parse().ok();
-            let paste = parse_paste(&text, day, &Zone::utc(), at("2026-12-17")).expect(&text);
-            assert_eq!(paste.entries.len(), 2, "{text}");
-            let note = "Skipped 1 line with an unknown time (line 2).";
-            assert_eq!(paste.skipped.describe("line"), [note], "{text}");
+            let Paste { entries, skipped } = paste(&text, "2026-04-07", &Zone::utc());
+            assert_eq!((entries.len(), skipped.len(), skipped[0].line), (2, 1, 2), "{text}");
+            assert!(skipped[0].why.starts_with("the time is unknown"), "{skipped:?}");
         }
     }
     assert_eq!(list_bad_lines("08:?? Fails"), [1]);
@@ -631,11 +637,105 @@ fn a_line_with_an_unknown_time_is_skipped_and_listed() {
 #[test]
 fn a_line_with_an_unknown_time_still_sets_the_day_and_zone() {
     for (text, expected) in [
-        ("08:10 Fails\n2026-04-09 ??:?? Noticed\n09:00 Works", "9 Apr 2026 09:00:00 Works"),
-        ("08:10 Fails\n23:?? Noticed\n07:00 Works", "8 Apr 2026 07:00:00 Works"),
-        ("??:?? PDT Fails\n07:00 Works", "7 Apr 2026 14:00:00 Works"),
+        ("08:10 Fails\n2026-04-09 ??:?? Noticed\n09:00 Works", "9 Apr 09:00 Works"),
+        ("08:10 Fails\n23:?? Noticed\n07:00 Works", "8 Apr 07:00 Works"),
+        ("??:?? PDT Fails\n07:00 Works", "7 Apr 14:00 Works"),
     ] {
-        assert_eq!(format_entries(text, "2026-04-07").pop().as_deref(), Some(expected), "{text}");
+        assert!(describe(text, "2026-04-07").iter().any(|row| row == expected), "{text}");
     }
-    assert_eq!(list_bad_lines("08:10 Fails\n2026-04-?? Noticed\n09:00 Works"), [3]);
+    assert_eq!(list_bad_lines("08:10 Fails\n2026-04-?? Noticed\n09:00 Works"), [2, 3]);
+}
+
+#[test]
+fn a_bullet_without_a_time_is_listed_and_stops_nothing() {
+    let text = include_str!("../../../../tests/samples/inputs/timeline-untimed-bullet.md");
+    assert_eq!(
+        describe(text, "2026-12-14"),
+        [
+            "14 Dec 09:00 The packer crashes.",
+            "14 Dec 09:30 The packer crashes again.",
+            "2 Its supervisor restarts it several times.: the line does not begin with a time such as 13:18",
+        ]
+    );
+}
+
+#[test]
+fn a_hard_break_is_no_text() {
+    let sample = include_str!("../../../../tests/samples/inputs/timeline-hard-breaks.md");
+    for mark in ["\\", " \\ ", "<br>", "  "] {
+        let text = sample.replace('\\', mark);
+        let expected = ["14 Dec 09:00 The packer crashes", "14 Dec 09:30 The packer runs again"];
+        assert_eq!(describe(&text, "2026-12-14"), expected, "{text}");
+        let text = format!("09:00 Fails{mark}\ntwice");
+        assert_eq!(describe(&text, "2026-12-14"), ["14 Dec 09:00 Fails twice"], "{text}");
+    }
+    assert_eq!(
+        describe(r"09:00 Emptied C:\spool\", "2026-12-14"),
+        [r"14 Dec 09:00 Emptied C:\spool\"]
+    );
+}
+
+#[test]
+fn a_day_may_be_named_in_words() {
+    // 7 April 2026 is a Tuesday.
+    for (line, day) in [
+        ("The next day:", 8),
+        ("On 9 April:", 9),
+        ("## Thursday", 9),
+        ("**Thursday, April 9th**", 9),
+        ("## The 9th of April, 2026", 9),
+        ("Day 3 (9 April):", 9),
+        ("Thu 08:25 Raised", 9),
+        ("Thu 9 Apr: 08:25 Raised", 9),
+        ("## What we learned on Thursday", 7),
+    ] {
+        let text = format!("08:10 Fails\n\n{line}\n\n08:31 Works");
+        let expected = format!("{day} Apr 2026 08:31:00 Works");
+        assert_eq!(format_entries(&text, "2026-04-07").pop(), Some(expected), "{line}");
+    }
+}
+
+#[test]
+fn a_skipped_line_misdates_no_later_line() {
+    for (text, expected) in [
+        ("08:10 Fails\n2026-04-09 25:00 Raised\n09:00 Works", "9 Apr 09:00 Works"),
+        ("08:10 Fails\n- 23:50\n- 07:00 Works", "8 Apr 07:00 Works"),
+        ("3:18-3:49 PM PDT Fails\n16:00 Works", "7 Apr 23:00 Works"),
+    ] {
+        assert!(describe(text, "2026-04-07").iter().any(|row| row == expected), "{text}");
+    }
+    for (text, lines) in [
+        ("09:10 PST Fails\n09:25 Raised\n17:31 UTC Works", [1, 2]),
+        ("All times are local\n09:10 Fails\n09:25 Raised", [2, 3]),
+        ("08:10 Fails\n05/06/2026 08:25 Raised\n08:31 Works", [2, 3]),
+    ] {
+        assert_eq!(list_bad_lines(text), lines, "{text}");
+    }
+    let rows = describe("08:10 Fails\n\nWe went on on Thursday.\n\n08:31 Works", "2026-04-07");
+    assert!(rows[2].ends_with("so check the times below it"), "{rows:?}");
+}
+
+#[test]
+fn the_text_below_an_unreadable_heading_is_listed_with_it() {
+    let text = APPROXIMATE.replace("08:25", "Before 8:30");
+    assert!(describe(&text, "")[1].starts_with("5 Before 8:30 Pool size raised."));
+}
+
+#[test]
+fn entries_beyond_the_limit_are_listed() {
+    let Paste { entries, skipped } =
+        paste(&"08:10 Fails\n".repeat(502), "2026-04-07", &Zone::utc());
+    assert_eq!(entries.len(), 500);
+    assert_eq!(skipped.iter().map(|it| it.line).collect::<Vec<_>>(), [501, 502]);
+}
+
+#[test]
+fn the_characters_of_word_processors_change_nothing() {
+    for text in [
+        "\u{feff}2026\u{2011}04\u{2011}07\u{a0}08:10\u{a0}Fails\0",
+        "\u{200e}7 Apr 2026 \u{2013} \u{200e}08:10 \u{2013} Fails",
+        "\u{25cf} 7 Apr 2026 08:10 Fails",
+    ] {
+        assert_eq!(describe(text, ""), ["7 Apr 08:10 Fails"], "{text}");
+    }
 }

@@ -228,14 +228,14 @@ fn entries_and_pasted_lines() {
     fuzz(&names.map(|name| load(&format!("inputs/{name}"))), |bytes| {
         check_reader("entries".parse().ok(), bytes);
         let text = String::from_utf8_lossy(bytes);
-        let pasted = evidence::import::timeline::parse_entries(
+        let pasted = evidence::import::timeline::parse_paste(
             &text,
             "2025-03-11".parse().ok(),
             &Zone::utc(),
             NOW,
         );
         assert!(
-            pasted.map_or_else(|errors| errors.len(), |entries| entries.len())
+            pasted.entries.len() + pasted.skipped.len()
                 <= text.lines().flat_map(|line| line.split('\r')).count()
         );
     });

@@ -1,7 +1,7 @@
 //! Layouts and encodings that people paste, from the bytes to the entries.
 
 use crate::{NOW, assert_warns, load, load_text, pick, read};
-use evidence::import::timeline::parse_entries_with_authors;
+use evidence::import::timeline::parse_paste;
 use evidence::logs::entries::entries;
 use evidence::responses::saved::read_any;
 use evidence::time::Zone;
@@ -16,9 +16,8 @@ fn list_entries(mut bytes: &[u8]) -> Vec<String> {
 }
 
 fn paste(text: &str) -> Vec<String> {
-    let found =
-        parse_entries_with_authors(text, "2025-03-11".parse().ok(), &Zone::utc(), NOW).expect(text);
-    found.iter().map(|(it, author)| format!("{}|{author}|{}", it.at.clock(), it.text)).collect()
+    let found = parse_paste(text, "2025-03-11".parse().ok(), &Zone::utc(), NOW).entries;
+    found.iter().map(|it| format!("{}|{}|{}", it.at.clock(), it.author, it.text)).collect()
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Levels, zones and years of text logs, and output that only resembles a log.
 
 use crate::{NOW, assert_warns, load_text, pick, read};
-use evidence::import::timeline::parse_entries;
+use evidence::import::timeline::parse_paste;
 use evidence::logs::entries::entries;
 use evidence::time::Zone;
 use file_readers::input::gunzip;
@@ -168,8 +168,7 @@ fn a_heading_with_a_time_takes_the_text_below_it() {
         "**09:14**\nLag alert fires\n\n**09:31** \nBroker 2: restarted",
         "## [09:14]\nLag alert fires\n## [09:31]\nBroker 2: restarted",
     ] {
-        let found =
-            parse_entries(notes, "2026-04-08".parse().ok(), &Zone::utc(), NOW).expect(notes);
+        let found = parse_paste(notes, "2026-04-08".parse().ok(), &Zone::utc(), NOW).entries;
         let found: Vec<_> =
             found.iter().map(|it| format!("{} {}", it.at.clock(), it.text)).collect();
         assert_eq!(found, ["09:14:00 Lag alert fires", "09:31:00 Broker 2: restarted"], "{notes}");

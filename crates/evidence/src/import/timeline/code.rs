@@ -17,7 +17,7 @@ pub(super) fn split_lines(text: &str) -> Vec<Line<'_>> {
     let mut lines: Vec<Line<'_>> = Vec::new();
     // The fence of the current block, and the index of its first line.
     let mut block: Option<(&str, usize)> = None;
-    for (number, raw) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
+    for (number, raw) in (1..).zip(text.lines()) {
         let (text, is_code) = match (block, split_fence(raw)) {
             (Some((fence, _)), _) => match raw.trim_end().strip_suffix(fence) {
                 // In a chat, fences share their lines with the code.

@@ -1,5 +1,6 @@
 //! Reads dates such as `23-09-2026` and `09/23/2026`, in which the day or the month comes first.
 
+use super::days::strip_weekday;
 use crate::time::written::{self, DateOrder};
 use chrono::NaiveDate;
 
@@ -41,6 +42,7 @@ impl NumericDates {
 
     /// Returns the date at the start of `text` and the remaining text, if the date's order is unknown.
     pub(crate) fn split_ambiguous<'a>(&self, text: &'a str) -> Option<(&'a str, &'a str)> {
+        let text = strip_weekday(text);
         let Readings { separator, day_first, month_first, rest } = Readings::parse(text)?;
         let is_ambiguous = self.find_order(separator).is_none() && day_first != month_first;
         is_ambiguous.then_some((text.strip_suffix(rest)?, rest))

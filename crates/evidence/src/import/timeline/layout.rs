@@ -1,12 +1,10 @@
-//! Reduces Markdown and text copied from a chat to lines that start with a time.
+//! Recognizes the layout of a paste, and reduces Markdown to lines that start with a time.
 
 use super::code::{Line, split_lines};
-use super::markup::{collapse_spaces, protect_code, remove_marks, strip_markup};
-use super::{LineParser, status_page};
+use super::markup::{protect_code, remove_marks, strip_hard_break, strip_markup, tidy_prose};
+use super::{LineParser, chat, list_tails, status_page};
 use crate::time::written;
 
-/// Longer text before a time is a sentence, not a name.
-const MAX_NAME_WORDS: usize = 4;
 /// A line of more words is a sentence, and not a mistyped time or the name of a day.
 const MAX_TIME_WORDS: usize = 3;
 /// The indentation that makes a code block in Markdown.
@@ -32,13 +30,13 @@ pub(super) enum Kind {
     Entry,
     /// Needs no time, and may set the date or zone of what follows.
     Heading,
-    /// Stands where a time should, above the text of an entry.
-    UnreadableHeading,
     /// Prose that is set apart from the entries.
     Remark,
     Code,
     /// An image or HTML.
     Markup,
+    /// The reactions and the count of replies below a chat message.
+    Footer,
 }
 
 impl Block {
@@ -46,50 +44,49 @@ impl Block {
         Self { line, text, author: String::new(), kind }
     }
 
-    fn append(&mut self, line: &str) {
+    pub(super) fn append(&mut self, line: &str) {
         self.text.push(' ');
-        self.text.push_str(&collapse_spaces(line));
+        self.text.push_str(&tidy_prose(line));
     }
 
-    fn append_code(&mut self, line: &str) {
+    pub(super) fn append_code(&mut self, line: &str) {
         self.text.push(' ');
         self.text.push_str(&protect_code(line.trim()));
     }
 }
 
 pub(super) fn split_blocks(text: &str, parser: &LineParser<'_>) -> Vec<Block> {
-    let is_timed = |line: &str| {
-        let text = remove_marks(&strip_markup(line, parser));
-        parser.starts_entry(&text) && has_clock(&text)
-    };
     let mut lines = split_lines(text);
-    let prose = || lines.iter().filter(|line| !line.is_code).map(|line| line.text);
-    let is_chat =
-        prose().take(2).any(|text| !is_heading(text) && split_chat_header(text).is_some());
+    let has_entries = lines.iter().any(|line| !line.is_code && is_timed(line.text, parser));
     // If there are no entries outside the code blocks, the timeline is inside them.
-    if !is_chat && !prose().any(is_timed) {
+    if !has_entries && !chat::is_chat(&lines, parser) {
         lines.iter_mut().for_each(|line| line.is_code = false);
     }
     if let Some(updates) = status_page::split_updates(&lines, parser) {
         return updates;
     }
-    let may_be_chat = lines.first().is_some_and(|line| {
-        !parser.starts_entry(line.text) && !is_heading(line.text.trim_matches('*'))
-    });
-    if let Some(messages) = may_be_chat.then(|| split_chat(&lines)).flatten() {
-        return messages;
+    if chat::is_chat(&lines, parser) {
+        return chat::split_messages(&lines, parser);
     }
     let headings = lines.iter().filter(|line| !line.is_code && is_heading(line.text.trim()));
-    let last_section = headings.rev().find(|line| is_timed(line.text));
+    let last_section = headings.rev().find(|line| is_timed(line.text, parser));
     let last_section = last_section.map(|line| (line.number, count_heading_marks(line.text)));
     let mut markdown = Markdown { last_section, ..Markdown::default() };
     for (index, line) in lines.iter().enumerate() {
         markdown.read_line(line, lines.get(index + 1), parser);
         let is_prose =
             !line.is_code && !line.text.trim_start().starts_with('|') && !is_rule(line.text);
-        markdown.previous_width = is_prose.then(|| line.text.trim_end().chars().count());
+        let is_broken = strip_hard_break(line.text).is_some();
+        let width = if is_broken { MIN_WRAP_COLUMNS } else { line.text.trim_end().chars().count() };
+        markdown.previous_width = is_prose.then_some(width);
     }
     markdown.finish()
+}
+
+/// Whether a line of Markdown starts with a time.
+pub(super) fn is_timed(line: &str, parser: &LineParser<'_>) -> bool {
+    let text = remove_marks(&strip_markup(line, parser));
+    parser.starts_entry(&text) && has_clock(&text)
 }
 
 #[derive(Default)]
@@ -99,12 +96,12 @@ struct Markdown {
     last_section: Option<(usize, usize)>,
     /// The block that indented lines and the text below a heading are added to.
     open: Option<OpenBlock>,
-    /// The index of a heading that is unreadable if text follows it.
+    /// The index of a heading that is an entry with an unreadable time if text follows it.
     doubtful_heading: Option<usize>,
     has_entries: bool,
     /// Whether something other than an entry has come since the last entry.
     is_aside: bool,
-    /// The number of characters in the previous line, if that is prose.
+    /// The number of characters in the previous line, if that is prose. A hard break fills its line.
     previous_width: Option<usize>,
 }
 
@@ -151,7 +148,9 @@ impl Markdown {
             if self.append(line, &markdown, is_entry) {
                 return;
             }
-            let is_marked = is_underlined || is_heading(raw);
+            let is_new_day =
+                self.has_entries && !is_entry && !is_list_item(raw) && labels_day(&text, parser);
+            let is_marked = is_underlined || is_heading(raw) || is_new_day;
             if !is_entry
                 && can_continue_sentence(&text, is_marked, parser)
                 && let Some(entry) = self.find_wrapped_entry(line)
@@ -241,7 +240,8 @@ impl Markdown {
         if let Some(index) = doubtful_heading.filter(|_| !is_entry)
             && let Some(heading) = self.blocks.get_mut(index)
         {
-            heading.kind = Kind::UnreadableHeading;
+            heading.kind = Kind::Entry;
+            heading.append(&text);
             self.doubtful_heading = Some(index);
             return;
         }
@@ -269,7 +269,7 @@ impl Markdown {
     }
 }
 
-fn count_indent(line: &str) -> usize {
+pub(super) fn count_indent(line: &str) -> usize {
     let spaces = line.chars().take_while(|ch| ch.is_whitespace());
     spaces.map(|ch| if ch == '\t' { CODE_INDENT } else { 1 }).sum()
 }
@@ -295,6 +295,16 @@ fn starts_like_time(text: &str) -> bool {
         written::number::<u16>(first, 1..=3).is_some_and(|(_, rest)| matches!(rest, "" | "%"));
     first.starts_with(|ch: char| ch.is_ascii_digit()) && !is_count
         || text.split(' ').take(2).any(has_clock)
+}
+
+/// Whether a line is like `Day 2 (9 April):`.
+fn labels_day(text: &str, parser: &LineParser<'_>) -> bool {
+    let label = text.trim_end_matches([':', ')']);
+    text.starts_with(char::is_uppercase)
+        && text.split(' ').count() <= MAX_DAY_WORDS
+        && !has_clock(text)
+        && list_tails(label)
+            .any(|tail| parser.parse_date(tail).is_some_and(|(_, rest)| rest.is_empty()))
 }
 
 /// Whether a line can join the entry above without hiding a heading, a mistyped time or a new day.
@@ -333,7 +343,7 @@ pub(super) fn is_list_marker(word: &str) -> bool {
 }
 
 /// The row of a table counts too.
-fn is_list_item(line: &str) -> bool {
+pub(super) fn is_list_item(line: &str) -> bool {
     line.split_whitespace().next().is_some_and(|word| is_list_marker(word) || word.starts_with('|'))
 }
 
@@ -351,60 +361,4 @@ pub(super) fn is_heading(line: &str) -> bool {
         || line.starts_with("**") && line.ends_with("**")
         || is_zone_note(line)
         || ["timeline", "time\t", "time ("].iter().any(|start| lowercase.starts_with(start))
-}
-
-/// Reads messages that each follow a header with a name and a time. `None` for other layouts.
-fn split_chat(mut lines: &[Line<'_>]) -> Option<Vec<Block>> {
-    let mut blocks: Vec<Block> = Vec::new();
-    let mut meridiem = "";
-    while let Some((&Line { number: line, text, is_code, .. }, rest)) = lines.split_first() {
-        lines = rest;
-        let mut header = split_chat_header(text).filter(|_| !is_code);
-        // The name may be on a line of its own, above an indented time.
-        if let Some((&Line { text: next, is_code: false, follows_gap, .. }, rest)) =
-            lines.split_first()
-            && header.is_none()
-            && !is_code
-            && let Some(("", time)) = split_chat_header(next)
-            && (next.starts_with(char::is_whitespace)
-                || next.trim_end().ends_with('M') && is_capitalized_name(text)
-                || blocks.is_empty() && (!follows_gap || is_capitalized_name(text)))
-        {
-            (header, lines) = (Some((text.trim(), time)), rest);
-        }
-        let Some((name, time)) = header else {
-            let text = text.trim_end().trim_end_matches("(edited)");
-            if is_code {
-                blocks.last_mut()?.append_code(text);
-            } else {
-                blocks.last_mut()?.append(text);
-            }
-            continue;
-        };
-        // A follow-up message repeats neither the name nor AM or PM.
-        let author = if name.is_empty() { blocks.last()?.author.clone() } else { name.to_owned() };
-        meridiem = ["AM", "PM"].into_iter().find(|end| time.ends_with(end)).unwrap_or(meridiem);
-        let time = format!("{} {meridiem}", time.trim_end_matches(meridiem));
-        let text = format!("[{}]", collapse_spaces(&time));
-        blocks.push(Block { line, text, author, kind: Kind::Entry });
-    }
-    Some(blocks)
-}
-
-/// Splits `Mira Voss [9:16 AM]` into name and time. The name may be empty.
-fn split_chat_header(line: &str) -> Option<(&str, &str)> {
-    let line = line.trim().trim_end_matches(']');
-    let (start, _) = line.char_indices().take(80).find(|(start, _)| {
-        line.get(*start..).and_then(written::clock).is_some_and(|(_, rest)| rest.is_empty())
-    })?;
-    let (before, time) = line.split_at_checked(start)?;
-    let name = before.trim_end_matches('[').trim_end();
-    let is_set_apart = before.len() - name.len() > 1;
-    (is_set_apart || is_capitalized_name(name)).then_some((name, time))
-}
-
-fn is_capitalized_name(text: &str) -> bool {
-    let mut words = text.split_whitespace();
-    words.clone().count() <= MAX_NAME_WORDS
-        && words.all(|word| word.starts_with(char::is_uppercase))
 }

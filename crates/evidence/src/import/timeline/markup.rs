@@ -2,17 +2,18 @@
 
 use super::layout::{has_clock, is_list_marker};
 use super::{LineParser, strip_separators};
+use crate::display::collapse_spaces;
 
 /// The characters of emphasis and code.
 const MARKS: [char; 3] = ['*', '_', '`'];
 /// Enough for a date, both ends of a range and a zone that are each marked twice.
 const MAX_LEADING_MARKS: usize = 8;
-/// The ways to write a line break in the cell of a table.
-const CELL_BREAKS: [&str; 3] = ["<br>", "<br/>", "<br />"];
+/// The ways to write a line break in HTML.
+const BREAK_TAGS: [&str; 3] = ["<br>", "<br/>", "<br />"];
 
 /// Removes the marks of a heading, quote, list or table row, and those around a leading time.
 pub(super) fn strip_markup(line: &str, parser: &LineParser<'_>) -> String {
-    let line = collapse_spaces(line);
+    let line = tidy_prose(strip_hard_break(line).unwrap_or(line));
     let line = strip_block_marks(&line, parser);
     let line = match line.strip_prefix('|') {
         Some(row) => join_cells(row, parser),
@@ -22,6 +23,17 @@ pub(super) fn strip_markup(line: &str, parser: &LineParser<'_>) -> String {
         Some(length) => strip_list_marker(&remove_leading_marks(&line, length)).to_owned(),
         None => line,
     }
+}
+
+/// Removes the mark that breaks a line within a paragraph. `None` if the line ends without one.
+pub(super) fn strip_hard_break(line: &str) -> Option<&str> {
+    let text = line.trim_end();
+    // The backslash that ends `C:\spool\` is text.
+    let is_in_path = |before: &str| before.rsplit(' ').next().is_some_and(|it| it.contains('\\'));
+    text.strip_suffix('\\')
+        .filter(|before| !is_in_path(before))
+        .or_else(|| BREAK_TAGS.iter().find_map(|tag| text.strip_suffix(tag)))
+        .or_else(|| line.strip_suffix("  "))
 }
 
 /// The words of a text, by which its role is recognized. `America/Los_Angeles` stays one word.
@@ -125,9 +137,9 @@ fn split_cells(row: &str) -> Vec<String> {
     for end in prose.match_indices('|').map(|(offset, _)| offset).chain([row.len()]) {
         let cell = row.get(start..end).unwrap_or_default().replace("\\|", "|");
         let join_lines = |text: &str| {
-            CELL_BREAKS.iter().fold(text.to_owned(), |text, tag| text.replace(tag, " "))
+            BREAK_TAGS.iter().fold(text.to_owned(), |text, tag| text.replace(tag, " "))
         };
-        cells.push(collapse_spaces(&map_prose(&cell, join_lines)));
+        cells.push(tidy_prose(&map_prose(&cell, join_lines)));
         start = end + 1;
     }
     cells.retain(|cell| !cell.is_empty());
@@ -145,15 +157,9 @@ pub(super) fn protect_code(code: &str) -> String {
     format!("{fence}{padding}{code}{padding}{fence}")
 }
 
-/// Pasted tables contain tabs, and many programs put a narrow no-break space in `3:18 PM`. Code keeps
-/// its spaces.
-pub(super) fn collapse_spaces(text: &str) -> String {
-    map_prose(text.trim(), |prose| {
-        let mut letters: Vec<char> =
-            prose.chars().map(|letter| if letter.is_whitespace() { ' ' } else { letter }).collect();
-        letters.dedup_by(|letter, previous| *letter == ' ' && *previous == ' ');
-        letters.into_iter().collect()
-    })
+/// Leaves one space between words. Code keeps its spaces.
+pub(super) fn tidy_prose(text: &str) -> String {
+    map_prose(text.trim(), collapse_spaces)
 }
 
 /// Blanks the code spans of a text. All offsets stay valid.

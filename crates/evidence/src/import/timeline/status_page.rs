@@ -8,8 +8,6 @@ use super::code::Line;
 use super::layout::{Block, Kind, has_clock, is_heading, is_rule, is_zone_note};
 use super::markup::{protect_code, remove_leading_marks, remove_marks, strip_markup};
 use super::{LineParser, SEPARATORS, strip_separators, strip_word};
-use crate::time::written;
-use chrono::Weekday;
 
 /// The states are in the order in which an incident or a maintenance passes through them.
 const STATES: [&str; 14] = [
@@ -37,7 +35,7 @@ struct Update {
     stage: usize,
     state: String,
     time: Option<String>,
-    /// The line of the time, which is the one that an error names.
+    /// The line of the time, which is the one that the entry names.
     line: usize,
     text: String,
     /// Whether the time stood below the text, which ends the update.
@@ -139,13 +137,9 @@ impl Update {
     }
 }
 
-/// Removes words such as `Posted 2 hours ago.` or `Posted on Tuesday,` before a time.
+/// Removes words such as `Posted 2 hours ago.` before a time.
 fn strip_time_label(text: &str) -> &str {
-    let text = strip_word(text, "posted").map_or(text, |rest| {
+    strip_word(text, "posted").map_or(text, |rest| {
         rest.split_once(" ago").map_or(rest, |(_, time)| time).trim_start_matches(['.', ':', ' '])
-    });
-    let text = strip_word(text, "on").unwrap_or(text);
-    let date = written::name::<Weekday>(text).map(|(_, rest)| rest.trim_start_matches([',', ' ']));
-    // Without a date, the weekday is all that names the day.
-    date.filter(|date| written::clock(date.trim_start_matches("at ")).is_none()).unwrap_or(text)
+    })
 }

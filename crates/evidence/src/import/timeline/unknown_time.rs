@@ -1,8 +1,6 @@
 //! Recognizes an entry whose author did not know its time, as in `13:?? Somebody restarted it`.
-//!
-//! Such a line is skipped. A mistyped time is refused instead, because its author can correct it.
 
-use super::layout::has_clock;
+use super::layout::{Block, Kind, has_clock};
 use super::markup::remove_marks;
 use super::{LineParser, SEPARATORS, strip_approximation, strip_word};
 use crate::time::written;
@@ -35,14 +33,14 @@ impl<'a> BlankClock<'a> {
 
 impl LineParser<'_> {
     /// Returns whether a line has an unknown time. Its date, hour and zone still apply to later lines.
-    pub(super) fn pass_unknown_time(&mut self, line: &str) -> Result<bool, String> {
-        let line = remove_marks(line);
+    pub(super) fn pass_unknown_time(&mut self, block: &Block) -> Result<bool, String> {
+        let line = remove_marks(&block.text);
         let (_, start) = strip_approximation(&line);
         let day = self.parse_day(start);
         let time = day.map_or(start, |(_, rest)| written::after_day(rest).unwrap_or(rest));
         let (_, time) = strip_approximation(time);
         if let Some(clock) = BlankClock::parse(time) {
-            self.pass_clock(line.strip_suffix(time).unwrap_or_default(), &clock)?;
+            self.pass_clock(block.line, line.strip_suffix(time).unwrap_or_default(), &clock)?;
             return Ok(true);
         }
         let text = time.trim_start_matches(SEPARATORS).trim_start_matches('(');
@@ -70,14 +68,20 @@ impl LineParser<'_> {
     }
 
     /// Reads the line as if it had a full hour. `lead` is what precedes the clock.
-    fn pass_clock(&mut self, lead: &str, clock: &BlankClock<'_>) -> Result<(), String> {
-        let line =
+    fn pass_clock(
+        &mut self,
+        line: usize,
+        lead: &str,
+        clock: &BlankClock<'_>,
+    ) -> Result<(), String> {
+        let text =
             format!("{lead}{}:00{} (unknown time)", clock.hour.unwrap_or(ANY_HOUR), clock.text);
+        let block = Block::new(line, text, Kind::Entry);
         if clock.hour.is_some() {
-            return self.parse(&line).map(drop);
+            return self.parse(&block).map(drop);
         }
         let (base_date, previous, meridiem) = (self.base_date, self.previous, self.meridiem.take());
-        let parsed = self.parse(&line);
+        let parsed = self.parse(&block);
         self.previous = previous.filter(|_| self.base_date == base_date);
         self.meridiem = meridiem;
         parsed.map(drop)
