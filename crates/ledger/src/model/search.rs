@@ -2,6 +2,7 @@
 
 use crate::id::AnyId;
 use crate::model::event::Event;
+use evidence::display::collapse_spaces;
 
 /// Single marks are left out, because they are also apostrophes.
 const QUOTATION_MARKS: [char; 6] = ['"', '“', '”', '„', '«', '»'];
@@ -31,7 +32,7 @@ pub fn split_terms(search: &str) -> Vec<String> {
             Some(phrase) => phrase.split_once(QUOTATION_MARKS).unwrap_or((phrase, "")),
             None => rest.split_once(char::is_whitespace).unwrap_or((rest, "")),
         };
-        terms.push(collapse_spaces(term));
+        terms.push(collapse_spaces(term.trim()));
         rest = after.trim_start();
     }
     terms.retain(|term| !term.is_empty());
@@ -42,8 +43,4 @@ pub fn split_terms(search: &str) -> Vec<String> {
 pub fn contains_all(text: &str, terms: &[String]) -> bool {
     let text = collapse_spaces(text).to_lowercase();
     terms.iter().all(|term| text.contains(&term.to_lowercase()))
-}
-
-fn collapse_spaces(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
