@@ -52,7 +52,7 @@ test("a bad row is marked, and the other corrections stay", async (t) => {
   await field(form, 3, "Text").fill("Restarted");
   await row(form, 4).getByRole("checkbox").press("Space");
   await page.keyboard.press("Enter");
-  await row(form, 2).getByText("Give a time such as").waitFor();
+  await row(form, 2).getByText("a time such as").waitFor();
   await field(form, 2, "Time").and(page.locator(":focus")).waitFor();
   assert.equal(await field(form, 3, "Time").inputValue(), "11 Sep 2026 00:02");
   assert.deepEqual(await listEntries(slug), []);
