@@ -61,6 +61,10 @@ impl MetricStore for Empty {
         None
     }
 
+    fn find_next_scrape(&self, _: i64) -> i64 {
+        i64::MAX
+    }
+
     fn metadata(&self) -> &[Metadata] {
         &[]
     }

@@ -59,6 +59,9 @@ pub trait MetricStore: Send + Sync {
     /// The newest sample of a series in `window_ms`.
     fn read_latest(&self, series: usize, window_ms: RangeInclusive<i64>) -> Option<Sample>;
 
+    /// A time after `after_ms`. No series has a sample between the two.
+    fn find_next_scrape(&self, after_ms: i64) -> i64;
+
     fn metadata(&self) -> &[Metadata];
 
     fn rules(&self) -> &[AlertRule];

@@ -3,6 +3,7 @@
 //! [`plan`] turns the tree into [nodes](node), which are then evaluated once for each step. So a
 //! query holds little more than its result, however long its range is. Each node remembers what the
 //! next step can use again: the labels that it has derived, and the samples still in its window.
+//! Between two scrapes, the parts that read only the newest samples repeat their result.
 
 mod aggregate;
 mod binary;
@@ -25,7 +26,7 @@ use promql_parser::parser::Expr;
 use promql_parser::parser::value::ValueType;
 
 pub use self::dialect::parse;
-use self::labels::{LabelSet, LabelSets};
+use self::labels::LabelSet;
 use self::node::{Context, Matrix, Row};
 use self::plan::{Planner, read_string};
 use super::budget::Budget;
@@ -68,8 +69,9 @@ pub(crate) fn evaluate_instant<'store>(
     storage: Storage<'store>,
     budget: &'store Budget,
 ) -> Result<Answer<'store>> {
-    let context = &mut Context { storage, budget, labels: LabelSets::new(budget) };
-    let mut planner = Planner { context, start_ms: at_ms, end_ms: at_ms, step_ms: None };
+    let context = &mut Context::new(storage, budget);
+    let mut planner =
+        Planner { context, start_ms: at_ms, end_ms: at_ms, step_ms: None, is_repeated: false };
     let mut matrix = Matrix::default();
     Ok(match query.value_type() {
         ValueType::String => Answer::Text(read_string(query)?.to_owned()),
@@ -94,9 +96,10 @@ pub(crate) fn evaluate_range<'store>(
     storage: Storage<'store>,
     budget: &'store Budget,
 ) -> Result<Vec<TimeSeries<'store>>> {
-    let context = &mut Context { storage, budget, labels: LabelSets::new(budget) };
+    let context = &mut Context::new(storage, budget);
     let Steps { start_ms, end_ms, step_ms } = steps;
-    let mut planner = Planner { context, start_ms, end_ms, step_ms: Some(step_ms) };
+    let mut planner =
+        Planner { context, start_ms, end_ms, step_ms: Some(step_ms), is_repeated: false };
     let refuse = |kind: &str| {
         Err(Error::BadData(format!(
             "invalid expression type {kind:?} for range query, must be Scalar or instant Vector"

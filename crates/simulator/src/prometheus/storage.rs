@@ -97,6 +97,10 @@ impl<'store> Storage<'store> {
         if visible.is_empty() { None } else { self.store.read_latest(position, visible) }
     }
 
+    pub(crate) fn find_next_scrape(self, after_ms: i64) -> i64 {
+        self.store.find_next_scrape(after_ms)
+    }
+
     /// Appends the samples of a window, oldest first.
     pub fn read(
         self,

@@ -92,6 +92,10 @@ impl MetricStore for Clocks {
         self.list(series, window_ms).next_back()
     }
 
+    fn find_next_scrape(&self, after_ms: i64) -> i64 {
+        (after_ms.div_euclid(SCRAPE_MS) + 1) * SCRAPE_MS
+    }
+
     fn metadata(&self) -> &[Metadata] {
         &[Metadata { name: "clock", kind: "gauge", help: "The time." }]
     }
@@ -172,6 +176,30 @@ fn a_range_query_computes_only_the_samples_that_it_needs_and_each_once() {
     assert_eq!(count_computed("rate(clock[1h])", "1m"), 11 * 240 + 1);
     assert_eq!(count_computed("rate(clock[1h:1m])", "1m"), 11 * 60 + 1);
     assert_eq!(count_computed("clock - clock @ end()", "1h"), 11 + 1);
+    assert_eq!(count_computed("sum(clock)", "5s"), 10 * 240 + 1);
+}
+
+/// The ten minutes have a series that begins, and one that ends and leaves the lookback window.
+#[test]
+fn each_step_between_two_scrapes_has_the_value_of_an_instant_query() {
+    let (store, now, times) = (Clocks::new(), ONSET + 500, ONSET - 100..=ONSET + 500);
+    for text in [
+        r#"count({pod=~".+"})"#,
+        "sum(clock offset 7s) + sum(clock offset -4s) + sum(clock @ 60)",
+        "sum(clock) + sum(max_over_time(clock[1m:2s] @ 600))",
+        "sum(clock) + time()",
+        "sum(sum_over_time(clock[20s:1s]))",
+    ] {
+        let (start, end) = (times.start().to_string(), times.end().to_string());
+        let params = [("query", text), ("start", &start), ("end", &end), ("step", "1")];
+        let range = store.ask(now, queries::query_range, &params).unwrap();
+        let ask_instant = |at: i64| {
+            let params = [("query", text), ("time", &at.to_string())];
+            store.ask(now, queries::query_instant, &params).unwrap()["result"][0]["value"].take()
+        };
+        let instants: Value = times.clone().map(ask_instant).collect();
+        assert_eq!(range["result"][0]["values"], instants, "{text}");
+    }
 }
 
 #[test]

@@ -79,6 +79,10 @@ impl MetricStore for Bounded {
         newest_first.find_map(|part| self.store.read_latest(series, part))
     }
 
+    fn find_next_scrape(&self, after_ms: i64) -> i64 {
+        self.store.find_next_scrape(after_ms)
+    }
+
     fn metadata(&self) -> &[Metadata] {
         self.store.metadata()
     }

@@ -142,6 +142,8 @@ struct Sorted<M> {
     labels: Vec<Labels>,
     series: Vec<Series<M>>,
     metadata: Vec<Metadata>,
+    /// Those of the metrics. The schedule of a series only leaves scrapes out.
+    schedules: Vec<Schedule>,
 }
 
 /// A store that builds its model and its catalog on the first request.
@@ -168,7 +170,10 @@ impl<M: Model> Generated<M> {
             series.sort_unstable_by(|(left, _), (right, _)| left.cmp(right));
             metadata.sort_by_key(|metadata| metadata.name);
             let (labels, series) = series.into_iter().unzip();
-            Sorted { model, labels, series, metadata }
+            let mut schedules: Vec<_> =
+                metadata.iter().map(|metric| model.schedule(metric.name)).collect();
+            schedules.dedup();
+            Sorted { model, labels, series, metadata, schedules }
         };
         Self { catalog: LazyLock::new(Box::new(build)), rules }
     }
@@ -191,6 +196,13 @@ impl<M: Model> MetricStore for Generated<M> {
         let series = catalog.series.get(series)?;
         let at = series.schedule.find_latest(to_whole_secs(&window_ms))?;
         Some(series.sample(&catalog.model, at))
+    }
+
+    fn find_next_scrape(&self, after_ms: i64) -> i64 {
+        let later = to_whole_secs(&(after_ms + 1..=i64::MAX));
+        let schedules = self.catalog.schedules.iter();
+        let next = schedules.filter_map(|schedule| schedule.list(later.clone()).next()).min();
+        next.map_or(i64::MAX, |at| at * 1_000)
     }
 
     fn metadata(&self) -> &[Metadata] {

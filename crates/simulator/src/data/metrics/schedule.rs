@@ -7,7 +7,7 @@ use std::ops::{Range, RangeInclusive};
 pub const FINE_SECS: i64 = 15;
 
 /// Regular scrapes, of which those outside the series' life are left out.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Schedule {
     /// The first scrape of the target. All others lie a whole number of intervals after it.
     first: i64,

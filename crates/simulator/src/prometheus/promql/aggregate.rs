@@ -18,7 +18,8 @@ use crate::prometheus::format::format_decimal;
 pub fn plan(planner: &mut Planner<'_, '_>, aggregation: &AggregateExpr) -> Result<Node<Vector>> {
     let input = planner.plan_vector(&aggregation.expr)?;
     let by = aggregation.modifier.clone().unwrap_or_else(|| LabelModifier::include(Vec::new()));
-    let grouping = Grouping { by, derived: Derived::default() };
+    let grouping =
+        Grouping { by, derived: Derived::default(), series: Vec::new(), layout: Groups::default() };
     let compute: fn(&[f64]) -> f64 = match (aggregation.op.id(), aggregation.param.as_deref()) {
         (T_SUM, _) => |values| values.iter().sum(),
         (T_AVG, _) => statistics::average,
@@ -59,20 +60,30 @@ fn plan_parameter(
 struct Grouping {
     by: LabelModifier,
     derived: Derived,
+    /// The series of the previous step, which most steps have again.
+    series: Vec<LabelsId>,
+    /// The positions in `series` that belong to each group.
+    layout: Groups<usize>,
 }
 
 impl Grouping {
     /// Collects what `pick` takes from the elements of each group.
+    #[expect(clippy::indexing_slicing, reason = "the layout is that of these series")]
     fn split<Member>(
         &mut self,
         vector: Vector,
         sets: &mut LabelSets<'_>,
         pick: impl Fn(Element) -> Member,
     ) -> Result<Groups<Member>> {
-        Groups::new(vector.into_iter().map(|element| {
-            let derive = |labels: &_| keep_grouping(labels, &self.by);
-            Ok((self.derived.find(element.labels, sets, derive)?, pick(element)))
-        }))
+        let series = vector.iter().map(|element| element.labels);
+        if !series.clone().eq(self.series.iter().copied()) {
+            self.series = series.collect();
+            self.layout = Groups::new(self.series.iter().enumerate().map(|(position, labels)| {
+                let derive = |labels: &_| keep_grouping(labels, &self.by);
+                Ok((self.derived.find(*labels, sets, derive)?, position))
+            }))?;
+        }
+        Ok(self.layout.map(|position| pick(vector[*position])))
     }
 }
 

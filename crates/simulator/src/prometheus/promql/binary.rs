@@ -7,10 +7,9 @@ use promql_parser::parser::token::{
 };
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, LabelModifier, VectorMatchCardinality};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
-use super::labels::{
-    Derived, IdMap, IdSet, LabelSets, LabelsId, drop_name, keep, keep_grouping, set,
-};
+use super::labels::{Derived, IdSet, LabelSets, LabelsId, drop_name, keep, keep_grouping, set};
 use super::node::{Element, Node, Vector, require_distinct};
 use super::plan::Planner;
 use crate::prometheus::error::{Error, Result};
@@ -128,7 +127,6 @@ fn plan_with_scalar(planner: &mut Planner<'_, '_>, operation: &BinaryExpr) -> Re
     let is_scalar_left = lhs.value_type() == ValueType::Scalar;
     let (scalar, vector) = if is_scalar_left { (lhs, rhs) } else { (rhs, lhs) };
     let (mut scalar, mut vector) = (planner.plan_scalar(scalar)?, planner.plan_vector(vector)?);
-    let mut unnamed = Derived::default();
     Ok(Node::new(move |context, at_ms| {
         let scalar = scalar.evaluate(context, at_ms)?;
         let mut results = Vec::new();
@@ -136,7 +134,7 @@ fn plan_with_scalar(planner: &mut Planner<'_, '_>, operation: &BinaryExpr) -> Re
             let (left, right) = if is_scalar_left { (scalar, value) } else { (value, scalar) };
             let Some(value) = operator.apply(left, right, value) else { continue };
             if !operator.keeps_name() {
-                labels = unnamed.find(labels, &mut context.labels, drop_name)?;
+                labels = context.labels.drop_name(labels)?;
             }
             results.push(Element { labels, value });
         }
@@ -152,6 +150,9 @@ struct MatchKeys {
 
 impl MatchKeys {
     fn find(&mut self, element: &Element, sets: &mut LabelSets<'_>) -> Result<LabelsId> {
+        if !self.matching.is_include() && self.matching.labels().labels.is_empty() {
+            return sets.drop_name(element.labels);
+        }
         self.derived.find(element.labels, sets, |labels| keep_grouping(labels, &self.matching))
     }
 
@@ -163,11 +164,13 @@ impl MatchKeys {
         keeps_matched: bool,
         sets: &mut LabelSets<'_>,
     ) -> Result<Vector> {
-        let other_keys: IdSet<LabelsId> =
-            others.iter().map(|other| self.find(other, sets)).collect::<Result<_>>()?;
+        let mut other_keys = IdSet::default();
+        for other in others {
+            other_keys.insert(self.find(other, sets)?);
+        }
         let mut kept = Vec::new();
         for element in elements {
-            if other_keys.contains(&self.find(element, sets)?) == keeps_matched {
+            if other_keys.contains(self.find(element, sets)?) == keeps_matched {
                 kept.push(*element);
             }
         }
@@ -198,7 +201,8 @@ impl Join {
         let is_one_to_one = self.cardinality == VectorMatchCardinality::OneToOne;
         let (many_side, one_side) = if is_swapped { (right, left) } else { (left, right) };
         let partners = self.index(one_side, if is_swapped { "left" } else { "right" }, sets)?;
-        let (mut results, mut paired) = (Vec::new(), IdSet::default());
+        let mut results = Vec::new();
+        let mut paired = FxHashSet::with_capacity_and_hasher(many_side.len(), FxBuildHasher);
         for many in many_side {
             let key = self.keys.find(many, sets)?;
             let Some(one) = partners.get(&key) else { continue };
@@ -229,8 +233,8 @@ impl Join {
         elements: &[Element],
         side: &str,
         sets: &mut LabelSets<'_>,
-    ) -> Result<IdMap<LabelsId, Element>> {
-        let mut by_key = IdMap::default();
+    ) -> Result<FxHashMap<LabelsId, Element>> {
+        let mut by_key = FxHashMap::with_capacity_and_hasher(elements.len(), FxBuildHasher);
         for element in elements {
             let key = self.keys.find(element, sets)?;
             if let Some(former) = by_key.insert(key, *element) {

@@ -5,9 +5,10 @@ use std::f64::consts::PI;
 use promql_parser::label::{METRIC_NAME, MatchOp};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{Call, Expr, MatrixSelector, VectorSelector};
+use rustc_hash::FxHashMap;
 
 use super::dialect::refuse_function;
-use super::labels::{Derived, IdMap, LabelSets, LabelsId, drop_name, set};
+use super::labels::{LabelSets, LabelsId, set};
 use super::node::{Element, Node, Vector, evaluate_all, refuse_duplicates, require_distinct};
 use super::over_time::{self, Input};
 use super::plan::{Planner, is_constant, is_pinned, read_string, strip_parens};
@@ -107,13 +108,13 @@ fn map_values(
     mut scalars: Vec<Node<f64>>,
     compute: impl Fn(f64, &[f64]) -> Result<Option<f64>> + 'static,
 ) -> Node<Vector> {
-    let mut unnamed = Derived::default();
     Node::new(move |context, at_ms| {
         let parameters = evaluate_all(&mut scalars, context, at_ms)?;
-        let mut results = Vec::new();
-        for element in input.evaluate(context, at_ms)? {
+        let vector = input.evaluate(context, at_ms)?;
+        let mut results = Vec::with_capacity(vector.len());
+        for element in vector {
             if let Some(value) = compute(element.value, &parameters)? {
-                let labels = unnamed.find(element.labels, &mut context.labels, drop_name)?;
+                let labels = context.labels.drop_name(element.labels)?;
                 results.push(Element { labels, value });
             }
         }
@@ -125,15 +126,14 @@ fn map_values(
 /// are an error even if they have no step in common.
 #[derive(Default)]
 struct SeriesUnnamer {
-    unnamed: Derived,
-    origins: IdMap<LabelsId, LabelsId>,
+    origins: FxHashMap<LabelsId, LabelsId>,
 }
 
 impl SeriesUnnamer {
     fn apply(&mut self, mut vector: Vector, sets: &mut LabelSets<'_>) -> Result<Vector> {
         for Element { labels, .. } in &mut vector {
             let origin = *labels;
-            *labels = self.unnamed.find(origin, sets, drop_name)?;
+            *labels = sets.drop_name(origin)?;
             if *self.origins.entry(*labels).or_insert(origin) != origin {
                 return Err(refuse_duplicates());
             }

@@ -2,7 +2,7 @@
 
 use promql_parser::label::BUCKET_LABEL;
 
-use super::labels::{Derived, drop_name, keep};
+use super::labels::{Derived, keep};
 use super::node::{Element, Groups, Node, Vector, require_distinct};
 use super::statistics::answer_invalid_share;
 use crate::store::read_label;
@@ -15,7 +15,7 @@ struct Bucket {
 }
 
 pub(crate) fn plan_quantile(mut share: Node<f64>, mut input: Node<Vector>) -> Node<Vector> {
-    let (mut histograms, mut unnamed) = (Derived::default(), Derived::default());
+    let mut histograms = Derived::default();
     Node::new(move |context, at_ms| {
         let (share, vector) = (share.evaluate(context, at_ms)?, input.evaluate(context, at_ms)?);
         let sets = &mut context.labels;
@@ -31,7 +31,7 @@ pub(crate) fn plan_quantile(mut share: Node<f64>, mut input: Node<Vector>) -> No
                 .unwrap_or(f64::NAN)
         });
         for Element { labels, .. } in &mut results {
-            *labels = unnamed.find(*labels, sets, drop_name)?;
+            *labels = sets.drop_name(*labels)?;
         }
         require_distinct(results)
     })

@@ -1,17 +1,19 @@
 //! Sets of labels. A query numbers each set once, so that its steps compare numbers instead of text.
 
 use std::borrow::Cow;
-use std::collections::{HashMap, HashSet};
-use std::hash::{BuildHasherDefault, Hash, Hasher};
+use std::hash::Hash;
+use std::mem;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use promql_parser::label::METRIC_NAME;
 use promql_parser::parser::LabelModifier;
+use rustc_hash::FxHashMap;
 
 use crate::prometheus::budget::Budget;
 use crate::prometheus::error::Result;
-use crate::store::{Label, Labels};
+use crate::prometheus::storage::Series;
+use crate::store::{Label, Labels, read_label};
 
 /// About what an entry costs in a hash table that has just doubled.
 pub(crate) const ENTRY_BYTES: usize = 48;
@@ -29,9 +31,10 @@ pub fn set(labels: &mut Labels, name: &str, value: &str) {
 }
 
 pub fn keep(labels: &[Label], is_kept: impl Fn(&str) -> bool) -> Labels {
-    let mut kept: Labels = labels.iter().filter(|(name, _)| is_kept(name)).cloned().collect();
-    kept.shrink_to_fit();
-    kept
+    let kept = labels.iter().filter(|(name, _)| is_kept(name));
+    let mut exact = Labels::with_capacity(kept.clone().count());
+    exact.extend(kept.cloned());
+    exact
 }
 
 pub(crate) fn drop_name(labels: &[Label]) -> Labels {
@@ -62,14 +65,24 @@ impl LabelsId {
 
 pub struct LabelSets<'store> {
     sets: Vec<LabelSet<'store>>,
-    ids: HashMap<LabelSet<'store>, LabelsId>,
+    ids: FxHashMap<LabelSet<'store>, LabelsId>,
+    /// By the position of a series, which several selectors may read.
+    stored: FxHashMap<usize, LabelsId>,
+    /// Each of `sets` without the metric's name, once a node has needed it. Most nodes do.
+    unnamed: Vec<Option<LabelsId>>,
     budget: &'store Budget,
 }
 
 impl<'store> LabelSets<'store> {
     pub fn new(budget: &'store Budget) -> Self {
         let empty = LabelSet::default();
-        Self { sets: vec![empty.clone()], ids: HashMap::from([(empty, LabelsId::EMPTY)]), budget }
+        Self {
+            sets: vec![empty.clone()],
+            ids: FxHashMap::from_iter([(empty, LabelsId::EMPTY)]),
+            stored: FxHashMap::default(),
+            unnamed: vec![None],
+            budget,
+        }
     }
 
     #[expect(clippy::indexing_slicing, reason = "`intern` makes every ID, and no set is removed")]
@@ -87,9 +100,31 @@ impl<'store> LabelSets<'store> {
                 Cow::Owned(labels) => measure(labels),
             };
             self.sets.push(labels);
-            self.budget.hold(2 * ENTRY_BYTES + owned_bytes)?;
+            self.unnamed.push(None);
+            self.budget.hold(2 * ENTRY_BYTES + size_of::<Option<LabelsId>>() + owned_bytes)?;
         }
         Ok(id)
+    }
+
+    pub(crate) fn intern_stored(&mut self, series: Series<'store>) -> Result<LabelsId> {
+        if let Some(known) = self.stored.get(&series.position) {
+            return Ok(*known);
+        }
+        self.budget.hold(ENTRY_BYTES)?;
+        let id = self.intern(series.labels)?;
+        self.stored.insert(series.position, id);
+        Ok(id)
+    }
+
+    #[expect(clippy::indexing_slicing, reason = "`unnamed` has an entry for every set")]
+    pub(crate) fn drop_name(&mut self, id: LabelsId) -> Result<LabelsId> {
+        if let Some(known) = self.unnamed[id.0] {
+            return Ok(known);
+        }
+        let is_named = !read_label(self.get(id), METRIC_NAME).is_empty();
+        let unnamed = if is_named { self.intern(drop_name(self.get(id)))? } else { id };
+        self.unnamed[id.0] = Some(unnamed);
+        Ok(unnamed)
     }
 }
 
@@ -101,15 +136,22 @@ fn measure(labels: &Labels) -> usize {
 }
 
 /// The labels that one node has derived from each of its inputs.
-pub struct Derived<Input = LabelsId>(IdMap<Input, LabelsId>);
+pub struct Derived<Input = LabelsId> {
+    /// In the order in which the inputs first appeared.
+    entries: Vec<(Input, LabelsId)>,
+    positions: FxHashMap<Input, usize>,
+    /// The entry after the last one used. Most steps have their series in the same order, so trying
+    /// it first saves nearly all hashing.
+    next: usize,
+}
 
 impl<Input> Default for Derived<Input> {
     fn default() -> Self {
-        Self(IdMap::default())
+        Self { entries: Vec::new(), positions: FxHashMap::default(), next: 0 }
     }
 }
 
-impl<Input: Eq + Hash> Derived<Input> {
+impl<Input: Copy + Eq + Hash> Derived<Input> {
     /// Calls `derive` only for an input that is new.
     pub fn find_or_try(
         &mut self,
@@ -117,12 +159,17 @@ impl<Input: Eq + Hash> Derived<Input> {
         sets: &mut LabelSets<'_>,
         derive: impl FnOnce(&LabelSets<'_>) -> Result<Labels>,
     ) -> Result<LabelsId> {
-        if let Some(known) = self.0.get(&input) {
-            return Ok(*known);
+        if self.entries.get(self.next).is_none_or(|(expected, _)| *expected != input) {
+            self.next = *self.positions.entry(input).or_insert(self.entries.len());
         }
-        sets.budget.hold(ENTRY_BYTES)?;
+        let known = self.entries.get(self.next);
+        self.next += 1;
+        if let Some((_, output)) = known {
+            return Ok(*output);
+        }
+        sets.budget.hold(ENTRY_BYTES + size_of::<(Input, LabelsId)>())?;
         let output = sets.intern(derive(sets)?)?;
-        self.0.insert(input, output);
+        self.entries.push((input, output));
         Ok(output)
     }
 }
@@ -139,35 +186,20 @@ impl Derived {
     }
 }
 
-pub type IdMap<Key, Value> = HashMap<Key, Value, BuildHasherDefault<IdHasher>>;
-pub type IdSet<Key> = HashSet<Key, BuildHasherDefault<IdHasher>>;
-
-/// Every sample is looked up by its ID, and the default hash would take longer than computing the
-/// sample. This one is a single multiplication, and keeps consecutive IDs close in memory.
+/// Has a flag for each ID up to the highest, since a query numbers its sets without gaps.
 #[derive(Default)]
-pub struct IdHasher(u64);
+pub struct IdSet(Vec<bool>);
 
-impl Hasher for IdHasher {
-    fn write(&mut self, bytes: &[u8]) {
-        bytes.iter().for_each(|byte| self.write_u64((*byte).into()));
+impl IdSet {
+    /// Returns whether the ID is new.
+    pub fn insert(&mut self, id: LabelsId) -> bool {
+        if id.0 >= self.0.len() {
+            self.0.resize(2 * id.0 + 1, false);
+        }
+        self.0.get_mut(id.0).is_some_and(|is_member| !mem::replace(is_member, true))
     }
 
-    fn write_usize(&mut self, number: usize) {
-        self.write_u64(number as u64);
-    }
-
-    fn write_u64(&mut self, number: u64) {
-        /// 2^64 divided by the golden ratio, which spreads consecutive numbers evenly.
-        const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
-        /// So many IDs get adjacent places in a table.
-        const RUN: u64 = 8;
-        let product = (self.0 ^ (number / RUN)).wrapping_mul(MULTIPLIER);
-        let place_in_run = number % RUN;
-        // A table finds the place by the lowest bits, and tells neighbours apart by the highest.
-        self.0 = product ^ (product >> 32) ^ place_in_run ^ place_in_run.reverse_bits();
-    }
-
-    fn finish(&self) -> u64 {
-        self.0
+    pub fn contains(&self, id: LabelsId) -> bool {
+        self.0.get(id.0) == Some(&true)
     }
 }

@@ -2,7 +2,9 @@
 //!
 //! A node is never evaluated at an earlier time than before, so it can forget old samples.
 
-use super::labels::{ENTRY_BYTES, IdMap, IdSet, LabelSets, LabelsId};
+use rustc_hash::FxHashMap;
+
+use super::labels::{ENTRY_BYTES, IdSet, LabelSets, LabelsId};
 use crate::prometheus::budget::Budget;
 use crate::prometheus::error::{Error, Result};
 use crate::prometheus::storage::Storage;
@@ -13,6 +15,14 @@ pub struct Context<'store> {
     pub storage: Storage<'store>,
     pub budget: &'store Budget,
     pub labels: LabelSets<'store>,
+    /// For how long after this step the instant selectors keep their results. Each one lowers it.
+    pub steady_ms: i64,
+}
+
+impl<'store> Context<'store> {
+    pub fn new(storage: Storage<'store>, budget: &'store Budget) -> Self {
+        Self { storage, budget, labels: LabelSets::new(budget), steady_ms: i64::MAX }
+    }
 }
 
 /// The value of one series at one step.
@@ -78,7 +88,7 @@ pub struct Row {
 pub struct Matrix {
     /// In the order in which the series first appeared.
     pub rows: Vec<Row>,
-    positions: IdMap<LabelsId, usize>,
+    positions: FxHashMap<LabelsId, usize>,
 }
 
 impl Matrix {
@@ -100,12 +110,14 @@ impl Matrix {
 }
 
 /// Members that are sorted into groups. They share one list, since there can be as many groups as series.
+#[derive(Default)]
 pub struct Groups<Member> {
     /// In the order in which the groups first appeared.
     heads: Vec<Head>,
     members: Vec<Member>,
 }
 
+#[derive(Clone)]
 struct Head {
     labels: LabelsId,
     len: usize,
@@ -115,7 +127,7 @@ impl<Member> Groups<Member> {
     /// Takes each member with the labels of its group.
     pub fn new(labelled: impl Iterator<Item = Result<(LabelsId, Member)>>) -> Result<Self> {
         let mut heads: Vec<Head> = Vec::new();
-        let mut positions = IdMap::default();
+        let mut positions = FxHashMap::default();
         let mut placed = Vec::with_capacity(labelled.size_hint().0);
         for member in labelled {
             let (labels, member) = member?;
@@ -128,6 +140,11 @@ impl<Member> Groups<Member> {
         }
         placed.sort_by_key(|(position, _)| *position);
         Ok(Self { heads, members: placed.into_iter().map(|(_, member)| member).collect() })
+    }
+
+    /// The same groups, with each member replaced.
+    pub fn map<Other>(&self, replace: impl FnMut(&Member) -> Other) -> Groups<Other> {
+        Groups { heads: self.heads.clone(), members: self.members.iter().map(replace).collect() }
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (LabelsId, &[Member])> {
@@ -147,8 +164,9 @@ impl<Member> Groups<Member> {
 
 /// Fails if changing their labels has made two series alike.
 pub(crate) fn require_distinct(vector: Vector) -> Result<Vector> {
-    let distinct: IdSet<LabelsId> = vector.iter().map(|element| element.labels).collect();
-    if distinct.len() == vector.len() { Ok(vector) } else { Err(refuse_duplicates()) }
+    let mut seen = IdSet::default();
+    let is_distinct = vector.iter().all(|element| seen.insert(element.labels));
+    if is_distinct { Ok(vector) } else { Err(refuse_duplicates()) }
 }
 
 pub(crate) fn refuse_duplicates() -> Error {

@@ -1,8 +1,10 @@
 //! Turns the parser's tree into nodes. It refuses what it does not know before any sample is read.
 
-use promql_parser::parser::{Expr, MatrixSelector, SubqueryExpr};
+use std::mem;
 
-use super::node::{Context, Element, Node, RangeNode, Vector};
+use promql_parser::parser::{Expr, MatrixSelector, SubqueryExpr, VectorSelector};
+
+use super::node::{Context, Node, RangeNode, Vector};
 use super::{aggregate, binary, calls, select};
 use crate::prometheus::error::{Error, Result};
 
@@ -14,6 +16,19 @@ pub struct Planner<'plan, 'store> {
     pub end_ms: i64,
     /// The step of the innermost range query or subquery, if there is one.
     pub step_ms: Option<i64>,
+    /// Whether an enclosing expression repeats its result between scrapes, so that its parts need not.
+    pub is_repeated: bool,
+}
+
+/// What makes the result of an expression differ from one step to the next.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Variation {
+    /// `@` fixes the time of every selector.
+    Never,
+    /// It has the newest samples of some series, and nothing else that changes.
+    WithSamples,
+    /// It has a sliding range, or reads the time of the step.
+    WithTime,
 }
 
 impl Planner<'_, '_> {
@@ -34,8 +49,12 @@ impl Planner<'_, '_> {
     }
 
     pub(crate) fn plan_vector(&mut self, expr: &Expr) -> Result<Node<Vector>> {
-        if self.step_ms.is_some() && is_same_at_every_step(expr) {
-            return self.plan_once(expr);
+        match self.step_ms.map(|_| find_variation(expr)) {
+            Some(Variation::Never) => return self.plan_repeated(expr, Variation::Never),
+            Some(Variation::WithSamples) if !self.is_repeated => {
+                return self.plan_repeated(expr, Variation::WithSamples);
+            }
+            _ => {}
         }
         match strip_parens(expr) {
             Expr::VectorSelector(selector) => {
@@ -49,19 +68,25 @@ impl Planner<'_, '_> {
         }
     }
 
-    /// Evaluates the expression at the first step, and repeats its result at the others.
-    fn plan_once(&mut self, expr: &Expr) -> Result<Node<Vector>> {
-        let mut instant = Planner { context: &mut *self.context, step_ms: None, ..*self };
-        let mut node = instant.plan_vector(expr)?;
-        let mut known: Option<Vector> = None;
+    /// Evaluates the expression only at the steps at which it can change, and repeats its result at
+    /// the others.
+    fn plan_repeated(&mut self, expr: &Expr, variation: Variation) -> Result<Node<Vector>> {
+        let is_fixed = variation == Variation::Never;
+        let step_ms = self.step_ms.filter(|_| !is_fixed);
+        let mut inner =
+            Planner { context: &mut *self.context, step_ms, is_repeated: true, ..*self };
+        let mut node = inner.plan_vector(expr)?;
+        let (mut known, mut valid_until_ms) = (Vector::new(), i64::MIN);
         Ok(Node::new(move |context, at_ms| {
-            if let Some(vector) = &known {
-                context.budget.spend(vector.len())?;
-                return Ok(vector.clone());
+            if at_ms <= valid_until_ms {
+                context.budget.spend(known.len())?;
+                return Ok(known.clone());
             }
+            let enclosing_ms = mem::replace(&mut context.steady_ms, i64::MAX);
             let vector = node.evaluate(context, at_ms)?;
-            context.budget.hold(vector.len() * size_of::<Element>())?;
-            known = Some(vector.clone());
+            let steady_ms = mem::replace(&mut context.steady_ms, enclosing_ms);
+            valid_until_ms = if is_fixed { i64::MAX } else { at_ms.saturating_add(steady_ms) };
+            context.budget.grow(&mut known, |known| known.clone_from(&vector))?;
             Ok(vector)
         }))
     }
@@ -104,16 +129,19 @@ pub fn is_constant(scalar: &Expr) -> bool {
     !contains(scalar, |part| matches!(part, Expr::Call(_)))
 }
 
-/// Whether `@` fixes the time of every selector, and no function reads the time of the step.
-fn is_same_at_every_step(expr: &Expr) -> bool {
+fn find_variation(expr: &Expr) -> Variation {
     match expr {
-        Expr::VectorSelector(selector)
-        | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => selector.at.is_some(),
-        Expr::Subquery(SubqueryExpr { at, .. }) => at.is_some(),
+        Expr::VectorSelector(VectorSelector { at: Some(_), .. })
+        | Expr::MatrixSelector(MatrixSelector { vs: VectorSelector { at: Some(_), .. }, .. })
+        | Expr::Subquery(SubqueryExpr { at: Some(_), .. }) => Variation::Never,
+        Expr::VectorSelector(_) => Variation::WithSamples,
+        Expr::MatrixSelector(_) | Expr::Subquery(_) => Variation::WithTime,
         // Without arguments, a function such as `hour` is about the step.
-        Expr::Call(call) if call.args.args.is_empty() => false,
-        Expr::Call(call) if matches!(call.func.name, "timestamp" | "predict_linear") => false,
-        _ => list_parts(expr).into_iter().all(is_same_at_every_step),
+        Expr::Call(call) if call.args.args.is_empty() => Variation::WithTime,
+        Expr::Call(call) if matches!(call.func.name, "timestamp" | "predict_linear") => {
+            Variation::WithTime
+        }
+        _ => list_parts(expr).into_iter().map(find_variation).max().unwrap_or(Variation::Never),
     }
 }
 

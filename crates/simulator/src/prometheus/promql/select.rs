@@ -71,7 +71,7 @@ fn select(context: &mut Context<'_>, selector: &VectorSelector) -> Result<Vec<Se
     found
         .into_iter()
         .map(|series| {
-            let labels = context.labels.intern(series.labels)?;
+            let labels = context.labels.intern_stored(series)?;
             Ok(Selected { position: series.position, labels, samples: Vec::new() })
         })
         .collect()
@@ -87,12 +87,18 @@ pub(crate) fn plan_instant(
     let selected = select(planner.context, selector)?;
     Ok(Node::new(move |context, at_ms| {
         context.budget.spend(selected.len())?;
-        let window_ms = shift.place(LOOKBACK_MS, at_ms);
-        let read = |series: &Selected| {
-            let sample = context.storage.read_latest(series.position, window_ms.clone())?;
-            Some(Element { labels: series.labels, value: pick(sample) })
-        };
-        Ok(selected.iter().filter_map(read).collect())
+        let (start_ms, end_ms) = shift.place(LOOKBACK_MS, at_ms).into_inner();
+        // The result changes once a sample enters the window, or one of those read here leaves it.
+        let mut steady_ms = context.storage.find_next_scrape(end_ms).saturating_sub(end_ms + 1);
+        let mut vector = Vec::with_capacity(selected.len());
+        for series in &selected {
+            if let Some(sample) = context.storage.read_latest(series.position, start_ms..=end_ms) {
+                steady_ms = steady_ms.min(sample.at_ms - start_ms);
+                vector.push(Element { labels: series.labels, value: pick(sample) });
+            }
+        }
+        context.steady_ms = context.steady_ms.min(steady_ms);
+        Ok(vector)
     }))
 }
 

@@ -96,13 +96,16 @@ pub fn quantile(share: f64, mut values: Vec<f64>) -> f64 {
     if let Some(answer) = answer_invalid_share(share) {
         return answer;
     }
-    values.sort_by(|one, other| {
-        one.partial_cmp(other).unwrap_or_else(|| other.is_nan().cmp(&one.is_nan()))
-    });
     let rank = share * (values.len() as f64 - 1.0);
     let below = truncate(rank).and_then(|rank| usize::try_from(rank).ok()).unwrap_or(0);
-    let Some(lower) = values.get(below) else { return f64::NAN };
-    let upper = values.get(below + 1).unwrap_or(lower);
+    if below >= values.len() {
+        return f64::NAN;
+    }
+    let compare = |one: &f64, other: &f64| {
+        one.partial_cmp(other).unwrap_or_else(|| other.is_nan().cmp(&one.is_nan()))
+    };
+    let (_, &mut lower, above) = values.select_nth_unstable_by(below, compare);
+    let upper = above.iter().copied().min_by(compare).unwrap_or(lower);
     lower * (1.0 - rank.fract()) + upper * rank.fract()
 }
 
