@@ -1,4 +1,4 @@
-// The demo's start, typical queries of its simulated cluster, and the memory that they need.
+// The demo's start, the drill's first look, typical queries of its simulated cluster, and the memory that they need.
 //
 // Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node tools/bench/demo.mjs [EARLIER_BINARY]
 // With an earlier binary, it also reports how much later the demo starts.
@@ -8,8 +8,9 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { startDemo } from "../../tests/browser/demo.mjs";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
+import { waitForTask } from "../../tests/support/idle.mjs";
 import { DEMO_START_DELAY_MS, GOALS, printFigure } from "./goals.mjs";
-import { readMemory } from "./usage.mjs";
+import { readCpuSeconds, readMemory } from "./usage.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
 
@@ -39,6 +40,32 @@ async function timeStart() {
   const took = performance.now() - begun;
   await demo.stop();
   return took;
+}
+
+/**
+ * Each round has a new demo, as a newcomer does. The CPU time includes that of the simulator.
+ * @param {Report} report
+ * @returns {Promise<void>}
+ */
+async function measureDrill(report) {
+  let cpuSecs = 0;
+  const median = await findMedian(async () => {
+    const demo = await startDemo();
+    try {
+      const cpuBefore = await readCpuSeconds([demo.pid]);
+      const begun = performance.now();
+      const response = await fetch(`${demo.address}/sign-in/drill`, { method: "POST", redirect: "manual", body: new URLSearchParams({ person: "demo-coordinator" }) });
+      assert.equal(response.status, 303);
+      await waitForTask(demo, "first_look");
+      const took = performance.now() - begun;
+      cpuSecs += (await readCpuSeconds([demo.pid])) - cpuBefore;
+      return took;
+    } finally {
+      await demo.stop();
+    }
+  });
+  report("demo: from Start the drill to the end of its first look, p50", median, "ms", GOALS.drillFirstLookMs);
+  report("demo: CPU time of that first look, mean", (1000 * cpuSecs) / ROUNDS, "ms");
 }
 
 /**
@@ -76,6 +103,7 @@ async function measureQueries(report) {
 export async function measureDemo(report, earlierBinary) {
   const start = await findMedian(timeStart);
   report("demo: start in a new folder, p50", start, "ms");
+  await measureDrill(report);
   await measureQueries(report);
   if (!earlierBinary) return;
   process.env.INQUEST_BIN = earlierBinary;
