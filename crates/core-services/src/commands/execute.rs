@@ -432,21 +432,26 @@ impl Writer {
     /// Executes a server-issued command, such as recording a query result. It needs no
     /// authorization.
     pub async fn record(&self, ledger: &LedgerId, command: &SystemCommand) -> Result<(), ApiError> {
-        self.record_with_traps(ledger, command, None).await
+        self.record_with_traps(ledger, command, ActorKind::System, None).await
     }
 
-    /// Like [`record`](Self::record), for a query whose traps may have been matched already.
+    /// Like [`record`](Self::record), for a query of `asker` whose traps may have been matched already.
     pub(crate) async fn record_with_traps(
         &self,
         ledger: &LedgerId,
         command: &SystemCommand,
+        asker: ActorKind,
         prepared: Option<Candidates>,
     ) -> Result<(), ApiError> {
         let warnings = self.traps.raise_traps(ledger, command, prepared).await?;
-        let is_guarded = self.may_rule_out_for_agent(ledger, command).await?;
+        let answers_agent =
+            asker == ActorKind::Agent && matches!(command, SystemCommand::RecordAnswer { .. });
         let derive = |state: &State| {
             let mut events = decide_system(state, command);
-            if let Some(answer) = events.first().filter(|_| is_guarded) {
+            // The answer to an agent's query must not rule out a marked root cause.
+            if let Some(answer) =
+                events.first().filter(|_| answers_agent && has_dormant_ruling(state))
+            {
                 let objections = object_to_answer(state, answer);
                 events.extend(objections);
             }
@@ -456,21 +461,6 @@ impl Writer {
             events
         };
         self.incidents.record_events(ledger, &system_actor().id, derive).await
-    }
-
-    /// Whether `command` answers an agent's query, and could thereby rule out a marked root cause.
-    async fn may_rule_out_for_agent(
-        &self,
-        ledger: &LedgerId,
-        command: &SystemCommand,
-    ) -> Result<bool, ApiError> {
-        let SystemCommand::RecordAnswer { evidence, .. } = command else { return Ok(false) };
-        let state = self.incidents.state(ledger).await?;
-        let Some(run) = state.evidence.get(evidence).filter(|_| has_dormant_ruling(&state)) else {
-            return Ok(false);
-        };
-        let names = self.auth.names().await.map_err(failed)?;
-        Ok(names.0.get(&run.recorded.by).is_some_and(|name| name.agent))
     }
 
     async fn load_previous_result(

@@ -23,6 +23,7 @@ use futures::future::BoxFuture;
 use intervals::{mentions_interval, refill_intervals};
 use ledger::access::authorization::{Act, may};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, StreamKey};
+use ledger::model::actor::ActorKind;
 use ledger::model::command::{Command, EvidenceCommand, Expectation, SystemCommand};
 use ledger::model::event::{BlobRef, Event, EvidenceEvent, QueryEnd};
 use ledger::model::linked_runs::RunLink;
@@ -278,7 +279,7 @@ impl Queries {
                         stream,
                         who: caller.actor.id,
                     };
-                    service.start(evidence, request, admission, claim, then);
+                    service.start(evidence, request, caller.actor.nature, admission, claim, then);
                 }
                 Ok(RunStarted::InLine { evidence, query })
             });
@@ -331,6 +332,7 @@ impl Queries {
         &self,
         evidence: EvidenceId,
         request: QueryRequest,
+        asker: ActorKind,
         admission: Admission,
         claim: Lease,
         then: Option<PendingImport>,
@@ -384,7 +386,7 @@ impl Queries {
             if may_have_rows {
                 service.store_view(&key.0, evidence, Some(&command)).await;
             }
-            service.record_end(&key, &command, candidates).await;
+            service.record_end(&key, &command, asker, candidates).await;
             if is_from_first_look
                 && let SystemCommand::RecordAnswer { raw: Some(raw), .. } = &command
             {
@@ -456,11 +458,13 @@ impl Queries {
         &self,
         key: &(LedgerId, EvidenceId),
         command: &SystemCommand,
+        asker: ActorKind,
         mut candidates: Option<Candidates>,
     ) {
         let (ledger, evidence) = key;
         for delay in WRITE_RETRIES.build() {
-            let written = self.writer.record_with_traps(ledger, command, candidates.take()).await;
+            let written =
+                self.writer.record_with_traps(ledger, command, asker, candidates.take()).await;
             let Err(error) = written else { return };
             tracing::error!(%ledger, %evidence, %error, ?delay, "the end of a run could not be written; trying again after a pause");
             if let Some(run) = self.runs.open().get_mut(key) {
