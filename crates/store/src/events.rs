@@ -502,8 +502,7 @@ async fn read_records(
 ) -> Result<Vec<Record>, StoreError> {
     let found = sql(
         "read events",
-        // With a bare parameter as its limit, SQLite compiles a statement again for each use.
-        select_events!("where ledger_id = $1 and seq > $2 order by seq limit $3 + 0"),
+        select_events!("where ledger_id = $1 and seq > $2 order by seq limit $3"),
     )
     .bind(&ledger.0)
     .bind(rows::to_column(after_seq)?)
