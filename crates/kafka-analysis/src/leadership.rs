@@ -26,6 +26,7 @@ mod scrapes;
 mod screen_tables;
 mod sections;
 mod shifts;
+mod signals;
 mod stored_wording;
 #[cfg(test)]
 mod tests;
@@ -48,10 +49,11 @@ pub use self::proof::load_document_figure;
 pub use self::queries::{is_available, run_first_queries, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
+use self::signals::AssessedSignal;
 pub use self::views::{View, build_page, load_view};
 use crate::clusters::find_other_clusters;
 use ::analysis::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use ::analysis::framework::selection::{captured_at, format_label, query_of, series_of, step_of};
+use ::analysis::framework::selection::{captured_at, format_label, query_of, series_of};
 use ::views::proof::Proof;
 use async_trait::async_trait;
 use evidence::display::format_rounded;
@@ -61,8 +63,8 @@ use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};
 use evidence::values::number::Number;
 use kafka::{
-    Conditions, KnownBrokers, Leadership, Listing, Missing, PartitionChoice, Row, Signal, Stall,
-    join, largest, origin_of, stalls, worst_per_broker,
+    KnownBrokers, Leadership, Listing, Missing, PartitionChoice, Row, Signal, Stall, join, largest,
+    origin_of, worst_per_broker,
 };
 use ledger::claim::Claim;
 use ledger::id::{AnyId, EvidenceId};
@@ -339,12 +341,10 @@ pub(super) async fn stalls_in(
         state.primary_evidence_except_checks().filter_map(score).collect();
     let mut without_stalls = None;
     for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
-        let Ok((query, series)) = store.parse(id, series_of).await else {
-            continue;
-        };
-        let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
-        let stalled =
-            StallEvidence { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
+        let Some(assessed) = AssessedSignal::load(store, id).await else { continue };
+        let (signal, step_secs) = (assessed.signal.clone(), assessed.step_secs?);
+        let stalls = assessed.conditions.list_stalls(step_secs);
+        let stalled = StallEvidence { id, signal, step_secs, stalls };
         if !stalled.stalls.is_empty() {
             return Some(stalled);
         }
@@ -417,6 +417,10 @@ impl<'a> Loader<'a> {
     }
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
+        if self.state.find_run(id).is_some() {
+            let shared = self.store.parse_shared(id, "leaders", LeadershipReading::read_shared);
+            return shared.await.ok()?.downcast_ref().cloned();
+        }
         let taken_at = captured_at(self.state, self.state.evidence.get(&id)?);
         self.store.parse(id, move |body| LeadershipReading::read(body, taken_at)).await.ok()
     }
@@ -544,16 +548,10 @@ impl<'a> Loader<'a> {
     }
 
     async fn load_signal(&self, id: EvidenceId, at: Micros) -> Option<SignalSnapshot> {
-        let (query, series) = self.load_series(id).await?;
-        let signal = Signal::of_answer(query.ask.text(), &series);
-        let (at, values) = worst_per_broker(&signal, &series, at)?;
-        Some(SignalSnapshot {
-            id,
-            conditions: Conditions::assess(&signal, &series),
-            signal,
-            at,
-            values,
-        })
+        let assessed = AssessedSignal::load(self.store, id).await?;
+        let (signal, conditions) = (assessed.signal.clone(), Arc::clone(&assessed.conditions));
+        let (at, values) = worst_per_broker(&signal, &assessed.series, at)?;
+        Some(SignalSnapshot { id, signal, at, values, conditions })
     }
 }
 

@@ -1,7 +1,7 @@
 //! Judges each broker's signal against that broker's own history.
 
 use super::brokers::{broker_label, is_same_broker};
-use super::context::Context;
+use super::context::{BrokerContext, Context};
 use super::roles::{Role, is_context};
 use super::{Broker, Judgement, KnownBrokers, Signal};
 use evidence::reading::Series;
@@ -77,7 +77,7 @@ impl Conditions {
         let assess = |(broker, samples): (&&str, &BTreeMap<Micros, f64>)| {
             (
                 (*broker).to_owned(),
-                Timeline { signal, context: &context, broker, samples }.assess(&times),
+                Timeline { signal, context: context.select(broker), samples }.assess(&times),
             )
         };
         Self(brokers.iter().map(assess).collect())
@@ -112,39 +112,32 @@ pub(super) fn collect_worst<'a>(
         .filter(|one| !is_context(one))
         .filter_map(|one| Some((one.label(label)?, one)))
     {
-        for (at, value) in one
-            .points
-            .iter()
-            .map(|point| (point.at, point.value.value()))
-            .filter(|(_, value)| value.is_finite())
-        {
-            brokers
-                .entry(broker)
-                .or_default()
-                .entry(at)
-                .and_modify(|worst| *worst = worse(*worst, value))
-                .or_insert(value);
+        let samples = brokers.entry(broker).or_default();
+        let values = one.points.iter().map(|point| (point.at, point.value.value()));
+        for (at, value) in values.filter(|(_, value)| value.is_finite()) {
+            samples.entry(at).and_modify(|worst| *worst = worse(*worst, value)).or_insert(value);
         }
     }
+    brokers.retain(|_, samples| !samples.is_empty());
     brokers
 }
 
 /// One broker's samples.
 struct Timeline<'a> {
     signal: &'a Signal,
-    context: &'a Context,
-    broker: &'a str,
+    context: BrokerContext<'a>,
     samples: &'a BTreeMap<Micros, f64>,
 }
 
 impl Timeline<'_> {
     /// `times` are those at which any broker has a sample.
     fn assess(&self, times: &BTreeSet<Micros>) -> BTreeMap<Micros, Condition> {
-        let restarts: Vec<Micros> =
-            self.samples.keys().copied().filter(|at| self.looks_restarted(*at, times)).collect();
+        let has_gaps = self.samples.len() < times.len();
+        let is_restart = |at: &Micros| has_gaps && self.looks_restarted(*at, times);
+        let restarts: Vec<Micros> = self.samples.keys().copied().filter(is_restart).collect();
         let is_starting = |at: Micros| {
-            self.context_value(Role::Uptime, at).is_some_and(|secs| secs <= f64::from(WARM_UP_SECS))
-                || self.context_value(Role::WarmingUp, at).is_some()
+            self.context.get(Role::Uptime, at).is_some_and(|secs| secs <= f64::from(WARM_UP_SECS))
+                || self.context.get(Role::WarmingUp, at).is_some()
                 || restarts
                     .iter()
                     .any(|start| (*start..=start.plus_secs(WARM_UP_SECS.into())).contains(&at))
@@ -153,7 +146,7 @@ impl Timeline<'_> {
         let baseline = self
             .samples
             .keys()
-            .find_map(|at| self.context_value(Role::Baseline, *at))
+            .find_map(|at| self.context.get(Role::Baseline, *at))
             .filter(|value| *value > 0.0);
         let baseline = baseline.or_else(|| {
             estimate_baseline(
@@ -163,12 +156,12 @@ impl Timeline<'_> {
         let classify = |(&at, &value): (&Micros, &f64)| {
             let condition = match (
                 Judgement::of(self.signal, value)?,
-                baseline.or(self.context_value(Role::Baseline, at)),
+                baseline.or(self.context.get(Role::Baseline, at)),
             ) {
-                _ if self.context_value(Role::Starting, at).is_some() => Condition::Starting,
+                _ if self.context.get(Role::Starting, at).is_some() => Condition::Starting,
                 (Judgement::Clean, _) => Condition::Clean,
                 // The samples from before a restart do not tell what is usual for a cold broker.
-                _ if is_starting(at) && self.context_value(Role::Running, at).is_some() => {
+                _ if is_starting(at) && self.context.get(Role::Running, at).is_some() => {
                     Condition::NoBaseline
                 }
                 _ if is_starting(at) => Condition::Starting,
@@ -189,7 +182,7 @@ impl Timeline<'_> {
         let follows_gap =
             times.range(..at).next_back().is_some_and(|before| !self.samples.contains_key(before));
         if !follows_gap
-            || self.context_value(Role::Uptime, at).is_some_and(|secs| secs > MAX_START_SECS)
+            || self.context.get(Role::Uptime, at).is_some_and(|secs| secs > MAX_START_SECS)
         {
             return false;
         }
@@ -219,16 +212,12 @@ impl Timeline<'_> {
             .range(at..)
             .map(|(_, value)| *value)
             .take_while(|value| !self.is_clean(*value));
-        (has_fallen || self.context_value(Role::Falling, at).is_some())
+        (has_fallen || self.context.get(Role::Falling, at).is_some())
             && later.is_sorted_by(|value, next| value >= next)
     }
 
     fn is_clean(&self, value: f64) -> bool {
         Judgement::of(self.signal, value) == Some(Judgement::Clean)
-    }
-
-    fn context_value(&self, role: Role, at: Micros) -> Option<f64> {
-        self.context.get(role, self.broker, at)
     }
 }
 

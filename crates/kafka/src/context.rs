@@ -41,12 +41,26 @@ impl Context {
     }
 
     pub fn get(&self, role: Role, broker: &str, at: Micros) -> Option<f64> {
-        let samples = self.0.get(broker)?.get(&role)?;
-        let position = samples.binary_search_by_key(&at, |sample| sample.at).ok()?;
-        samples.get(position).map(|sample| sample.value)
+        self.select(broker).get(role, at)
+    }
+
+    pub fn select(&self, broker: &str) -> BrokerContext<'_> {
+        BrokerContext(self.0.get(broker))
     }
 
     pub(crate) fn sample_time(&self, broker: &str, at: Micros) -> Option<Micros> {
         Micros::from_secs_f64(self.get(Role::SampledAt, broker, at)?)
+    }
+}
+
+/// The context of one broker, which spares a search for its name at each time.
+#[derive(Clone, Copy)]
+pub(super) struct BrokerContext<'a>(Option<&'a BTreeMap<Role, Vec<Sample>>>);
+
+impl BrokerContext<'_> {
+    pub fn get(self, role: Role, at: Micros) -> Option<f64> {
+        let samples = self.0?.get(&role)?;
+        let position = samples.binary_search_by_key(&at, |sample| sample.at).ok()?;
+        samples.get(position).map(|sample| sample.value)
     }
 }

@@ -83,6 +83,12 @@ impl Broker {
         }
     }
 
+    /// Whether [`Self::label`] gives this text.
+    pub fn has_label(&self, label: &str, all: &[Self]) -> bool {
+        // Either form of a label contains the host, which spares most brokers a search of `all`.
+        label.contains(self.short_host()) && self.label(all) == label
+    }
+
     fn short_host(&self) -> &str {
         self.host.as_ref().unwrap_or(&self.id).split(['.', ':']).next().unwrap_or_default()
     }

@@ -116,7 +116,7 @@ pub use scrapes::{Target, describe_scrapes, is_scrapes_query, scrapes};
 #[cfg(feature = "readers")]
 pub use signal::{Signal, worst_per_broker};
 #[cfg(feature = "readers")]
-pub use stalls::{Stall, describe_stalls, stalls};
+pub use stalls::{Stall, describe_stalls};
 #[cfg(feature = "readers")]
 pub use topics::{Partition, count_announced_partitions, partitions};
 

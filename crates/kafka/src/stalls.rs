@@ -43,17 +43,16 @@ impl Stall {
     }
 }
 
-/// The stalls in a range response, earliest first. Empty if the signal has no known limit or the
-/// series name no brokers.
-pub fn stalls(signal: &Signal, series: &[Series], step_secs: u32) -> Vec<Stall> {
-    let max_gap_secs = BRIDGED_GAP_SECS.max(i64::from(step_secs) * 3 / 2);
-    let Conditions(brokers) = Conditions::assess(signal, series);
-    let mut found: Vec<Stall> = brokers
-        .iter()
-        .flat_map(|(broker, conditions)| find_stalls(broker, conditions, max_gap_secs))
-        .collect();
-    found.sort_by_key(|stall| stall.window.start);
-    found
+impl Conditions {
+    /// The stalls in a range response with this step, earliest first.
+    pub fn list_stalls(&self, step_secs: u32) -> Vec<Stall> {
+        let max_gap_secs = BRIDGED_GAP_SECS.max(i64::from(step_secs) * 3 / 2);
+        let mut found: Vec<Stall> = (self.0.iter())
+            .flat_map(|(broker, conditions)| find_stalls(broker, conditions, max_gap_secs))
+            .collect();
+        found.sort_by_key(|stall| stall.window.start);
+        found
+    }
 }
 
 fn find_stalls(

@@ -3,7 +3,7 @@
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 use evidence::values::number::Number;
-use kafka::{Signal, Stall, describe_stalls, stalls};
+use kafka::{Conditions, Signal, Stall, describe_stalls};
 
 /// 10 Sep 2026 13:00:00 UTC.
 const START: Micros = Micros(1_789_045_200_000_000);
@@ -16,6 +16,10 @@ fn idle(pod: &str, processor: &str, values: &[&str]) -> Series {
         Some(Point { at: START.plus_secs(600 * index), value: Number::parse(text)? })
     };
     Series::new(labels.into(), (0..).zip(values).filter_map(point).collect(), 0)
+}
+
+fn stalls(signal: &Signal, series: &[Series], step_secs: u32) -> Vec<Stall> {
+    Conditions::assess(signal, series).list_stalls(step_secs)
 }
 
 /// The broker, and the first and last time that show it.

@@ -169,7 +169,7 @@ impl ClusterAnalysis {
         if options.hides(label) {
             return Some(label.to_owned());
         }
-        let broker = all.iter().find(|broker| broker.label(all) == label)?;
+        let broker = all.iter().find(|broker| broker.has_label(label, all))?;
         let rows = self.ranking.iter().flat_map(|ranked| &ranked.rows);
         let ranked_names = rows.filter(|row| row.broker.id == broker.id).map(RankedRow::label);
         ranked_names.chain([broker.name(), broker.called()]).find(|name| options.hides(name))

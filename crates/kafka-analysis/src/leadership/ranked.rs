@@ -7,6 +7,7 @@ use kafka::{
     Broker, Condition, Conditions, Distribution, KnownBrokers, Ranking, Signal, Unavailability,
 };
 use ledger::id::EvidenceId;
+use std::sync::Arc;
 
 /// A rank correlation below this is weak.
 const WEAK_CORRELATION: f64 = 0.5;
@@ -21,7 +22,7 @@ pub(super) struct SignalSnapshot {
     pub signal: Signal,
     pub at: Micros,
     pub values: Vec<(String, Number)>,
-    pub conditions: Conditions,
+    pub conditions: Arc<Conditions>,
 }
 
 impl SignalSnapshot {

@@ -1,7 +1,7 @@
 //! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
 //! `kafka-topics --describe` or rpk.
 
-use analysis::framework::registry::BlobContent;
+use analysis::framework::registry::{BlobContent, Shared};
 use analysis::framework::selection::step_of;
 use evidence::time::{Micros, Window};
 use kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
@@ -9,6 +9,7 @@ use ledger::id::EvidenceId;
 use ledger::model::state::EvidenceKind;
 use regex::{Regex, RegexBuilder};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// The fewest timestamps that make a history.
 const MIN_HISTORY_SAMPLES: usize = 3;
@@ -16,7 +17,10 @@ const MIN_HISTORY_SAMPLES: usize = 3;
 const MAX_TOPICS_BYTES: usize = 500;
 /// Size limit of the compiled topic pattern.
 const MAX_COMPILED_BYTES: usize = 1 << 20;
+/// A parsed response takes up to about this many times the memory of its body.
+const PARSED_GROWTH: usize = 4;
 
+#[derive(Clone)]
 pub(super) struct LeadershipReading {
     pub id: EvidenceId,
     /// Names the source: "from the brokers (...)".
@@ -40,8 +44,9 @@ pub(super) struct Snapshot {
     pub partitions: Option<Vec<Partition>>,
 }
 
+#[derive(Clone)]
 enum Content {
-    Metric(Box<LeadershipSeries>),
+    Metric(Arc<LeadershipSeries>),
     /// Tool output with the time it was captured, or else added.
     Listing(Listing, Micros),
 }
@@ -75,8 +80,14 @@ impl LeadershipReading {
             omitted,
             range,
             kept: None,
-            content: Content::Metric(Box::new(led)),
+            content: Content::Metric(Arc::new(led)),
         })
+    }
+
+    /// For a response, which unlike tool output has its own times.
+    pub fn read_shared(blob: BlobContent<'_>) -> Option<(Shared, usize)> {
+        let bytes = blob.bytes.len() * PARSED_GROWTH;
+        Some((Arc::new(Self::read(blob, None)?) as Shared, bytes))
     }
 
     /// Keeps only these topics. Returns `false`, and changes nothing, unless the evidence names them
@@ -91,7 +102,7 @@ impl LeadershipReading {
         }
         match &mut self.content {
             Content::Listing(listing, _) => listing.keep_topics(|topic| topics.contains(topic)),
-            Content::Metric(led) => led.keep_topics(|topic| topics.contains(topic)),
+            Content::Metric(led) => Arc::make_mut(led).keep_topics(|topic| topics.contains(topic)),
         }
         self.kept = Some(topics);
         true
@@ -176,6 +187,7 @@ impl LeadershipReading {
 }
 
 /// A set of topics.
+#[derive(Clone)]
 pub(super) enum Topics {
     Named(BTreeSet<String>),
     /// Those that a consumer group reads.

@@ -1,6 +1,7 @@
 //! Chooses the time that a window opens at: the worst stall or skew during the impact.
 
 use super::reading::LeadershipReading;
+use super::signals::AssessedSignal;
 use super::{Loader, stalls_in};
 use analysis::framework::selection::{find_impact, keep_within};
 use evidence::time::{Micros, Window};
@@ -48,8 +49,8 @@ impl Loader<'_> {
         let covered = |stall: &Stall| select(times, stall.window).count();
         let stalls = found.stalls.into_iter().filter(|stall| covered(stall) > 0);
         let stall = stalls.max_by_key(|stall| (stall.judgement, covered(stall)))?;
-        let (_, series) = self.load_series(found.id).await?;
-        let severity = stall.measure_severity(&found.signal, &series);
+        let assessed = AssessedSignal::load(self.store, found.id).await?;
+        let severity = stall.measure_severity(&found.signal, &assessed.series);
         Some((stall, severity))
     }
 }

@@ -90,10 +90,12 @@ impl Kafka {
             )
         })?;
         let mut table = tabulate_partitions(&live.placement, &live.ask);
-        let shown = display_placement(&live.placement, &live.leaders.choice, &live.ask).table;
         let population = match &live.leaders.choice {
-            PartitionChoice::Cluster => describe_shortfall(&live.leaders, &shown)
-                .map(|_| leadership::EXPORTED_TOPICS.to_owned()),
+            choice @ PartitionChoice::Cluster => {
+                let shown = display_placement(&live.placement, choice, &live.ask).table;
+                describe_shortfall(&live.leaders, &shown)
+                    .map(|_| leadership::EXPORTED_TOPICS.to_owned())
+            }
             choice => Some(choice.describe()),
         };
         leadership::annotate_file(&mut table, population.as_deref());
