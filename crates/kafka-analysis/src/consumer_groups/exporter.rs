@@ -22,6 +22,14 @@ const MEMBER_CAVEAT: &str =
 /// A group, a topic and a partition. The last two are absent for a member count.
 type Key<'a> = (&'a str, Option<(&'a str, u32)>);
 
+/// What the exporter's metrics say about one [`Key`].
+#[derive(Default)]
+struct Values {
+    lag: Option<i64>,
+    offset: Option<i64>,
+    members: Option<i64>,
+}
+
 /// Whether the evidence selects the exporter's series without aggregating them.
 pub(super) fn is_snapshot(record: &Evidence) -> bool {
     let EvidenceKind::Run(run) = &record.what else { return false };
@@ -149,67 +157,63 @@ pub(super) fn read_series(
     impact: Option<Window>,
 ) -> Option<Exported> {
     let at = find_worst_time(series, exporter.lag, impact)?;
-    let mut has_conflicts = false;
-    let mut read_values = |metric| read_metric(series, exporter, metric, at, &mut has_conflicts);
-    let [lags, members] = [exporter.lag, exporter.members].map(&mut read_values);
-    let offsets = exporter.offset.map(read_values).unwrap_or_default();
+    let (mut values, mut has_conflicts) = (BTreeMap::<Key<'_>, Values>::new(), false);
+    for one in series {
+        let Some((key, value)) = read_sample(one, exporter, at) else { continue };
+        let name = one.label("__name__").unwrap_or_default();
+        let known = if name.ends_with(exporter.lag) {
+            &mut values.entry(key).or_default().lag
+        } else if name.ends_with(exporter.members) {
+            &mut values.entry(key).or_default().members
+        } else if exporter.offset.is_some_and(|offset| name.ends_with(offset)) {
+            &mut values.entry(key).or_default().offset
+        } else {
+            continue;
+        };
+        has_conflicts |= known.is_some_and(|known| known != value);
+        *known = (*known).max(Some(value));
+    }
+    let shows_commits = values.values().any(|known| known.offset.is_some());
     Some(Exported {
         at,
         snapshot: Snapshot {
-            groups: build_groups(&lags, &offsets, &members),
+            groups: build_groups(values),
             leaders: Leaders::read(series, at),
             omits_partitions: false,
         },
-        shows_commits: !offsets.is_empty(),
+        shows_commits,
         member_caveat: if *exporter == GroupExporter::STANDARD { MEMBER_CAVEAT } else { "" },
         conflict: has_conflicts
             .then(|| "Several exporters report different values. The highest is shown.".to_owned()),
     })
 }
 
-fn read_metric<'a>(
-    series: &'a [Series],
+fn read_sample<'a>(
+    series: &'a Series,
     exporter: &GroupExporter,
-    metric: &str,
     at: Micros,
-    has_conflicts: &mut bool,
-) -> BTreeMap<Key<'a>, i64> {
-    let sample = |one: &'a Series| {
-        one.label("__name__").filter(|name| name.ends_with(metric))?;
-        if exporter.lag_name.is_some_and(|name| one.label("name") != Some(name)) {
-            return None;
-        }
-        let value = one.points.iter().find(|point| point.at == at)?.value.value();
-        let partition = one.label(exporter.partition_label).and_then(|number| number.parse().ok());
-        let key =
-            (one.label(exporter.group_label)?, one.label(exporter.topic_label).zip(partition));
-        #[expect(clippy::cast_possible_truncation, reason = "offsets and counts are integers")]
-        value.is_finite().then_some((key, value as i64))
-    };
-    let mut values = BTreeMap::new();
-    for (key, value) in series.iter().filter_map(sample) {
-        let known = values.entry(key).or_insert(value);
-        *has_conflicts |= *known != value;
-        *known = value.max(*known);
+) -> Option<(Key<'a>, i64)> {
+    if exporter.lag_name.is_some_and(|name| series.label("name") != Some(name)) {
+        return None;
     }
-    values
+    let group = series.label(exporter.group_label)?;
+    let value = series.points.iter().find(|point| point.at == at)?.value.value();
+    let partition = series.label(exporter.partition_label).and_then(|number| number.parse().ok());
+    let key = (group, series.label(exporter.topic_label).zip(partition));
+    #[expect(clippy::cast_possible_truncation, reason = "offsets and counts are integers")]
+    value.is_finite().then_some((key, value as i64))
 }
 
-fn build_groups<'a>(
-    lags: &BTreeMap<Key<'a>, i64>,
-    offsets: &BTreeMap<Key<'a>, i64>,
-    members: &BTreeMap<Key<'a>, i64>,
-) -> Vec<Group> {
-    let keys: BTreeSet<_> = lags.keys().chain(offsets.keys()).chain(members.keys()).collect();
+fn build_groups(values: BTreeMap<Key<'_>, Values>) -> Vec<Group> {
     let mut groups: BTreeMap<&str, Group> = BTreeMap::new();
-    for key in keys {
-        let group = groups.entry(key.0).or_default();
-        let Some((topic, partition)) = key.1 else {
-            group.member_count = members.get(key).and_then(|count| u64::try_from(*count).ok());
+    for ((name, place), Values { lag, offset, members }) in values {
+        let group = groups.entry(name).or_default();
+        let Some((topic, partition)) = place else {
+            group.member_count = members.and_then(|count| u64::try_from(count).ok());
             continue;
         };
-        let committed = offsets.get(key).copied().filter(|offset| *offset != NO_COMMIT);
-        let lag = lags.get(key).copied().filter(|lag| committed.is_some() || *lag != NO_COMMIT);
+        let committed = offset.filter(|offset| *offset != NO_COMMIT);
+        let lag = lag.filter(|lag| committed.is_some() || *lag != NO_COMMIT);
         let end = committed.zip(lag).map(|(offset, lag)| offset.saturating_add(lag));
         let topic = topic.to_owned();
         group.partitions.push(PartitionOffset {
