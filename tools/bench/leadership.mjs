@@ -1,5 +1,5 @@
 // An open wall follows the leadership of a large Kafka cluster on a real Prometheus. The wall is no browser, but sends its polls.
-// A second cluster also has kafka_exporter, and shows what the Leadership page and an alert's partitions cost.
+// A second cluster also has kafka_exporter, and shows what an alert's live partitions cost. proportion.mjs measures stored ones.
 //
 // Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node tools/bench/leadership.mjs
 
@@ -11,7 +11,7 @@ import { until } from "../../tests/browser/desk.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
 import { describeSource } from "../../tests/support/alerts.mjs";
-import { fetchPartitions, loadLivePlacement } from "../../tests/support/placement.mjs";
+import { loadLivePlacement } from "../../tests/support/placement.mjs";
 import { startRelay } from "../../tests/support/relay.mjs";
 import { loadRoom, readLeadership } from "../../tests/support/room.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
@@ -122,18 +122,17 @@ async function measureOverview({ server, prometheus, counter }, slug, headline) 
 }
 
 /**
- * Loads the Leadership page with `params`, which must list the writes of the broker that took over.
+ * Loads the Leadership page, which must list the writes of the broker that took over.
  * @param {LargeCluster} cluster
  * @param {string} slug
- * @param {Record<string, string>} params
  * @param {Report} report
  * @returns {Promise<void>}
  */
-async function measurePage({ server }, slug, params, report) {
+async function measurePage({ server }, slug, report) {
   async function measureLoads(/** @type {number} */ loads) {
     const before = await readCpuSeconds([server.pid]);
     for (let load = 0; load < loads; load += 1) {
-      const page = await (await server.ada.get(`/i/${slug}/leadership?${new URLSearchParams(params)}`)).text();
+      const page = await (await server.ada.get(`/i/${slug}/leadership`)).text();
       assert.match(page, /Partitions by leader.*main-kafka-1.*\d\/s/s, "the page lists no writes");
     }
     return (1000 * ((await readCpuSeconds([server.pid])) - before)) / loads;
@@ -144,9 +143,6 @@ async function measurePage({ server }, slug, params, report) {
 
 /** @type {(cluster: LargeCluster, report: Report) => Promise<void>} */
 async function measurePartitions(cluster, report) {
-  const { ada } = cluster.server;
-  /** @type {(subject: string) => Report} */
-  const reportOn = (subject) => (what, ...figure) => report(`${subject}: ${what}`, ...figure);
   const plainSlug = await cluster.openByHand();
   const plain = await measureOverview(cluster, plainSlug, EXPORTED_PARTITIONS.toLocaleString("en"));
   const slug = await cluster.openFromAlert();
@@ -157,16 +153,8 @@ async function measurePartitions(cluster, report) {
   }
   report("the samples of the alert's group against those of the cluster", chosen.samples / plain.samples, "times", GOALS.chosenReadingRatio);
 
-  await loadLivePlacement(ada, slug);
-  await measurePage(cluster, slug, {}, reportOn("the live page of the alert's group"));
-  for (const topics of [`group:${LAGGING_GROUP}`, "*", "group:mirror"]) {
-    const [start, samples] = [performance.now(), cluster.counter.samples];
-    const params = await fetchPartitions(ada, plainSlug, { topics }, { from: "now-50m", to: "now" });
-    const reportPage = reportOn(`the stored page of ${topics}`);
-    reportPage("fetching", (performance.now() - start) / 1000, "s");
-    reportPage("Prometheus reads", (cluster.counter.samples - samples) / 1e6, "million samples");
-    await measurePage(cluster, plainSlug, params, reportPage);
-  }
+  await loadLivePlacement(cluster.server.ada, slug);
+  await measurePage(cluster, slug, (what, ...figure) => report(`the live page of the alert's group: ${what}`, ...figure));
 }
 
 /** @type {(report: Report) => Promise<void>} */
