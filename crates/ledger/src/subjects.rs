@@ -5,6 +5,7 @@
 
 pub mod action;
 pub mod alert;
+pub(crate) mod derived;
 pub mod evidence;
 pub mod finding;
 pub mod hypothesis;

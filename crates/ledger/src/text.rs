@@ -125,7 +125,8 @@ pub fn cited_lines(source: &str, item: AnyId) -> Vec<u32> {
 /// Lists the evidence that is embedded as an image.
 pub fn images(source: &str) -> Vec<EvidenceId> {
     let image = |token| if let Token::Image { id, .. } = token { Some(id) } else { None };
-    tokenize(source).into_iter().filter_map(image).collect()
+    let tokens = if source.contains("![") { tokenize(source) } else { Vec::new() };
+    tokens.into_iter().filter_map(image).collect()
 }
 
 /// Whether `text` mentions `name`. Carla Diaz is mentioned by `@Carla`, `@carla-diaz` and

@@ -9,7 +9,7 @@ use ledger::model::state::State;
 use ledger::rules::action_status::{judge_action, pending_actions};
 use ledger::rules::assessment::{Assessment, Level};
 use ledger::rules::retraction_impact::RetractionImpact;
-use ledger::rules::stale::check_pending_action;
+use ledger::rules::stale::check_action;
 use ledger::rules::{Absence, list_disputes, list_disputes_of};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
@@ -102,7 +102,7 @@ impl Cautions {
             entries.filter_map(|id| Some((id, state.find_unverified_zero(id)?))).collect();
         for action in pending_actions(state) {
             // This warning also covers a hypothesis that was ruled out.
-            if let Some(warning) = check_pending_action(state, &impact, action) {
+            if let Some(warning) = check_action(state, action) {
                 cautions.flagged.retain(|(item, _)| *item != action.id.into());
                 cautions.flagged.push((action.id.into(), name_items(state, &warning)));
             }

@@ -143,6 +143,8 @@ pub struct State {
     pub report: Arc<ReportFacts>,
     #[serde(default, skip_serializing_if = "is_default")]
     pub field_writes: FieldWrites,
+    #[serde(skip)]
+    pub derived: crate::subjects::derived::Derived,
 }
 
 /// The sequence number, recording time and author of an event.

@@ -30,6 +30,7 @@ pub fn fold(entries: impl IntoIterator<Item = Entry>) -> State {
 
 /// Applies one entry and returns the parts of the state that changed.
 pub fn apply(state: &mut State, entry: &Entry) -> Touched {
+    state.derived.is_changing = true;
     let mut touched = Touched::SEQ;
     if entry.seq != state.seq.saturating_add(1) {
         let what = format!(
@@ -76,6 +77,7 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
             )
         }
     };
+    state.derived = Default::default();
     touched | folded
 }
 

@@ -35,7 +35,13 @@ pub fn causal_role(state: &State, id: HypothesisId) -> Option<CausalRole> {
 /// It needs at least one of either. A tie goes to the one marked as a cause, then to an
 /// uncontradicted one, then to the oldest.
 pub fn leading_hypothesis(state: &State) -> Option<&Hypothesis> {
-    candidates(state)
+    let leader = state.derived.get(&state.derived.leader, || find_leader(state))?;
+    state.hypotheses.get(&leader).map(AsRef::as_ref)
+}
+
+fn find_leader(state: &State) -> Option<HypothesisId> {
+    (state.hypotheses.values().map(AsRef::as_ref))
+        .filter(|hypothesis: &&Hypothesis| is_candidate(state, hypothesis))
         .map(|hypothesis| (hypothesis, count_tests(state, hypothesis)))
         .filter(|(_, tests)| tests.passed + tests.consistent + tests.findings > 0)
         .max_by_key(|(hypothesis, tests)| {
@@ -47,13 +53,13 @@ pub fn leading_hypothesis(state: &State) -> Option<&Hypothesis> {
                 Reverse(hypothesis.id),
             )
         })
-        .map(|(hypothesis, _)| hypothesis)
+        .map(|(hypothesis, _)| hypothesis.id)
 }
 
 /// The candidates that a person marked as a cause, in the order of marking.
 pub fn root_causes(state: &State) -> Vec<&Hypothesis> {
-    let mut causes: Vec<_> =
-        candidates(state).filter(|hypothesis| hypothesis.cause.is_some()).collect();
+    let mut causes: Vec<&Hypothesis> = state.hypotheses.values().map(AsRef::as_ref).collect();
+    causes.retain(|hypothesis| hypothesis.cause.is_some() && is_candidate(state, hypothesis));
     causes.sort_by_key(|hypothesis| marked_seq(hypothesis));
     causes
 }
@@ -107,9 +113,4 @@ fn is_viable(state: &State, hypothesis: &Hypothesis) -> bool {
 
 fn marked_seq(hypothesis: &Hypothesis) -> Option<u64> {
     hypothesis.cause.as_ref().map(|(stamp, _)| stamp.seq)
-}
-
-fn candidates(state: &State) -> impl Iterator<Item = &Hypothesis> {
-    let hypotheses = state.hypotheses.values().map(AsRef::as_ref);
-    hypotheses.filter(|hypothesis| is_candidate(state, hypothesis))
 }

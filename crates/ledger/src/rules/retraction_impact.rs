@@ -12,6 +12,7 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Flags a text that depends on retracted claims.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,16 +52,20 @@ pub struct RetractedDependency {
 }
 
 /// Maps each active claim to its unacknowledged retracted dependencies.
-#[derive(Default)]
-pub struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
+#[derive(Clone, Debug, Default)]
+pub struct RetractionImpact(Arc<BTreeMap<AnyId, RetractionWarning>>);
 
 impl RetractionImpact {
+    pub fn of(state: &State) -> Self {
+        state.derived.get(&state.derived.retraction_impact, || Self::trace(state))
+    }
+
     /// Follows citations, and what was linked to hypotheses, backwards from every retracted claim.
     /// The traversal stops at claims that are themselves retracted, are settled, or were reaffirmed
     /// despite that retraction.
-    pub fn of(state: &State) -> Self {
+    fn trace(state: &State) -> Self {
         if state.fallen.is_empty() {
-            return Self(BTreeMap::new());
+            return Self::default();
         }
         let supported = index_supported_hypotheses(state);
         let mut dependencies: BTreeMap<AnyId, Vec<RetractedDependency>> = BTreeMap::new();
@@ -96,7 +101,7 @@ impl RetractionImpact {
                 .count();
             (id, RetractionWarning::new(dependencies, supports.len(), lost))
         };
-        Self(dependencies.into_iter().map(to_warning).collect())
+        Self(Arc::new(dependencies.into_iter().map(to_warning).collect()))
     }
 
     /// Iterates over the affected claims in ID order. Calculations pass a retraction on, but are

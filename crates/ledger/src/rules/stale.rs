@@ -95,16 +95,7 @@ pub fn check_action(state: &State, action: &Action) -> Option<String> {
     if !is_pending(action) {
         return None;
     }
-    check_pending_action(state, &RetractionImpact::of(state), action)
-}
-
-/// Like [`check_action`], for callers that check several actions against one `impact`.
-pub fn check_pending_action(
-    state: &State,
-    impact: &RetractionImpact,
-    action: &Action,
-) -> Option<String> {
-    let warning = impact.for_item(action.id.into());
+    let warning = RetractionImpact::of(state).for_item(action.id.into());
     let retracted = warning.map(|warning| format!("{}.", warning.describe()));
     join_warnings(&list_action_invalidations(state, action), retracted)
 }

@@ -6,24 +6,24 @@ use crate::id::AnyId;
 
 /// Appends the tokens of `text` to `out`.
 pub fn scan(text: &str, out: &mut Vec<Token>) {
-    let mut plain = String::new();
-    let mut rest = text;
-    while let Some(letter) = rest.chars().next() {
-        let starts_word = !plain.ends_with(joins_a_word);
-        if starts_word && let Some((tokens, after)) = split_special(letter, rest) {
-            out.extend((!plain.is_empty()).then(|| Token::Text(std::mem::take(&mut plain))));
+    let (mut rest, mut searched) = (text, 0);
+    let may_start = |byte: &u8| matches!(byte, b'A'..=b'Z' | b'@' | b'h');
+    while let Some(offset) = rest.as_bytes().iter().skip(searched).position(may_start) {
+        let (plain, candidate) = rest.split_at(searched + offset);
+        searched = plain.len() + 1;
+        if !plain.ends_with(joins_a_word)
+            && let Some((tokens, after)) = split_special(candidate)
+        {
+            out.extend((!plain.is_empty()).then(|| Token::Text(plain.to_owned())));
             out.extend(tokens);
-            rest = after;
-        } else {
-            plain.push(letter);
-            rest = rest.get(letter.len_utf8()..).unwrap_or_default();
+            (rest, searched) = (after, 0);
         }
     }
-    out.extend((!plain.is_empty()).then_some(Token::Text(plain)));
+    out.extend((!rest.is_empty()).then(|| Token::Text(rest.to_owned())));
 }
 
-fn split_special(first: char, text: &str) -> Option<(Vec<Token>, &str)> {
-    match first {
+fn split_special(text: &str) -> Option<(Vec<Token>, &str)> {
+    match text.chars().next()? {
         'A'..='Z' => {
             split_citation(text).map(|(cited, after)| (vec![Token::Citation(cited)], after))
         }
