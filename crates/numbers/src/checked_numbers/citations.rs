@@ -13,11 +13,15 @@ use service_types::analyses::Draft;
 use service_types::numbers::Claim;
 use std::collections::{BTreeSet, VecDeque};
 
+/// How many cited findings are checked for computed numbers that a claim may repeat.
+const MAX_FINDINGS: usize = 30;
+
 /// What a claim cites, directly or through other items. Closest first.
 #[derive(Debug, Default)]
 pub struct Support {
     pub evidence: Vec<EvidenceId>,
     pub lines: Vec<(EvidenceId, u32)>,
+    /// At most `MAX_FINDINGS`.
     pub findings: Vec<Claim>,
     /// The pages that drafted the claim or those findings, if they had settings of their own.
     pub pages: Vec<AnalysisRequest>,
@@ -49,7 +53,10 @@ impl Support {
                     }
                 }
                 AnyId::FindingId(finding) => {
-                    support.findings.extend(list_claims_of(state, id).into_iter().next());
+                    if support.findings.len() < MAX_FINDINGS {
+                        let cited = list_claims_of(state, id).into_iter().next();
+                        support.findings.extend(cited.filter(|cited| cited.text != claim.text));
+                    }
                     support.pages.extend(state.find_drafting_analysis(finding).cloned());
                 }
                 AnyId::ActionId(action) => support.verdicts.extend(draft_verdict(state, action)),
@@ -57,7 +64,6 @@ impl Support {
             }
             queue.extend(list_cited(state, id));
         }
-        support.findings.retain(|finding| finding.text != claim.text);
         support
     }
 }

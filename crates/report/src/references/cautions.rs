@@ -104,19 +104,26 @@ impl Rewriter<'_> {
     /// to an item that `text` quotes and that is not flagged, either because a person confirmed the
     /// item or because it is an action that came later.
     pub(super) fn is_cleared(&self, text: &str) -> bool {
+        if self.state.fallen.is_empty() {
+            return true;
+        }
         let is_quoted = |item: AnyId| {
             let words = find_text(self.state, item).map(|words| single_line(&words));
             words.is_some_and(|words| single_line(text).contains(words.trim_end_matches('.')))
         };
         let cited_ids = citations(text).into_iter().map(|(id, _)| id);
         cited_ids.chain(list_linked_ids(text)).all(|cited| {
-            let holds = |item: &AnyId| {
-                let is_vouched_for = self.state.affirmed.contains_key(item)
-                    || (matches!(item, AnyId::ActionId(_)) && !self.is_retracted(cited));
-                is_vouched_for && !self.is_affected(*item) && is_quoted(*item)
+            // Thousands of items may cite a claim, and few of them are confirmed or actions.
+            let actions = self.state.actions.keys().filter(|_| !self.is_retracted(cited));
+            let confirmed = self.state.affirmed.keys().copied();
+            let mut vouched_for = confirmed.chain(actions.copied().map(AnyId::from));
+            let citing = self.state.cited_by.get(&cited);
+            let holds = |item: AnyId| {
+                citing.is_some_and(|citing| citing.contains(&item))
+                    && !self.is_affected(item)
+                    && is_quoted(item)
             };
-            !self.is_affected(cited)
-                || self.state.cited_by.get(&cited).into_iter().flatten().any(holds)
+            !self.is_affected(cited) || vouched_for.any(holds)
         })
     }
 

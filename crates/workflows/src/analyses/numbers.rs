@@ -17,7 +17,7 @@ use super::calculations::Calculations;
 use core_services::failed;
 use core_services::parsing::{FairQueue, track_reads};
 use core_services::tasks::spawn_blocking;
-use ledger::id::LedgerId;
+use ledger::id::{AnyId, LedgerId};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
 use numbers::checked_numbers::{Check, Cited, Support, has_measurements};
@@ -26,13 +26,11 @@ use points::ReportCheck;
 use report::NumberPoints;
 use service_types::error::ApiError;
 use service_types::numbers::{Claim, TracedNumber};
+use std::collections::btree_map::{BTreeMap, Entry};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
 use tokio::time::{Instant, timeout_at};
-
-/// How many cited findings are checked for computed numbers that a claim may repeat.
-const MAX_FINDINGS: usize = 30;
 
 /// An export waits longer than `MAX_WAIT`, because a file cannot be reloaded.
 pub(crate) const MAX_EXPORT_WAIT: Duration = Duration::from_secs(30);
@@ -89,7 +87,8 @@ impl Calculations {
             let checker =
                 Checker { service: &service, ledger: &ledger, state: &state, names: &names };
             let support = Support::of(&state, &claim);
-            let (check, _) = track_reads(checker.check(&claim.text, support)).await;
+            let (check, _) =
+                track_reads(checker.check(&claim.text, support, &mut FindingChecks::new())).await;
             check.map(Check::into_traced)
         });
         checking.await.map_err(failed)?
@@ -105,7 +104,7 @@ impl Calculations {
     ) -> Result<NumberPoints, ApiError> {
         let names = OnceCell::new();
         let checker = Checker { service: self, ledger, state, names: &names };
-        let check = ReportCheck::new(checker, Instant::now() + max_wait);
+        let mut check = ReportCheck::new(checker, Instant::now() + max_wait);
         let (points, _) = track_reads(check.run()).await;
         points
     }
@@ -117,6 +116,9 @@ async fn list_as_unsearched(state: &State, claim: &Claim) -> Result<Vec<TracedNu
     let (check, _) = run_check(&claim.text, cited).await?;
     Ok(check.into_traced())
 }
+
+/// The checks of cited findings, by what they stand for. Many texts of a report cite the same ones.
+type FindingChecks = BTreeMap<Vec<AnyId>, Check>;
 
 /// Checks claims in an incident that the caller may read.
 #[derive(Clone, Copy)]
@@ -135,11 +137,22 @@ impl<'a> Checker<'a> {
     }
 
     /// Consults the cited findings first, so that a repeated number keeps their explanation.
-    async fn check(self, text: &str, support: Support) -> Result<Check, ApiError> {
+    async fn check(
+        self,
+        text: &str,
+        support: Support,
+        known: &mut FindingChecks,
+    ) -> Result<Check, ApiError> {
         let mut findings = Vec::new();
-        for finding in support.findings.iter().take(MAX_FINDINGS) {
-            let support = Support::of(self.state, finding);
-            findings.push(self.check_against(&finding.text, &support, Vec::new()).await?);
+        for finding in &support.findings {
+            let check = match known.entry(finding.cites.clone()) {
+                Entry::Occupied(entry) => entry.into_mut(),
+                Entry::Vacant(entry) => {
+                    let support = Support::of(self.state, finding);
+                    entry.insert(self.check_against(&finding.text, &support, Vec::new()).await?)
+                }
+            };
+            findings.push(check.clone());
         }
         self.check_against(text, &support, findings).await
     }

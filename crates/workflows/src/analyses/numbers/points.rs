@@ -2,7 +2,7 @@
 //! checks only the text that has changed.
 
 use super::passages::{self, Passage};
-use super::{CHECK_MIB, CHECKS, Checker, run_until};
+use super::{CHECK_MIB, CHECKS, Checker, FindingChecks, run_until};
 use core_services::caches::{Cache, Caches, Cost};
 use core_services::parsing::{check_reads, has_read_all};
 use futures::FutureExt;
@@ -40,14 +40,20 @@ pub(super) struct ReportCheck<'a> {
     deadline: Instant,
     /// A hasher that already includes what all texts depend on.
     shared: DefaultHasher,
+    findings: FindingChecks,
 }
 
 impl<'a> ReportCheck<'a> {
     pub fn new(checker: Checker<'a>, deadline: Instant) -> Self {
-        Self { checker, deadline, shared: hash_evidence(checker.state) }
+        Self {
+            checker,
+            deadline,
+            shared: hash_evidence(checker.state),
+            findings: FindingChecks::new(),
+        }
     }
 
-    pub async fn run(&self) -> Result<NumberPoints, ApiError> {
+    pub async fn run(&mut self) -> Result<NumberPoints, ApiError> {
         let state = self.checker.state;
         let mut points = NumberPoints::default();
         // Typed sections come first, because their marks matter most if the time runs out.
@@ -64,7 +70,7 @@ impl<'a> ReportCheck<'a> {
         Ok(points)
     }
 
-    async fn check_text(&self, claim: &Claim) -> Result<Vec<DoubtfulNumber>, ApiError> {
+    async fn check_text(&mut self, claim: &Claim) -> Result<Vec<DoubtfulNumber>, ApiError> {
         let mut all = Vec::new();
         for Passage { offset, claim } in passages::split(self.checker.state, claim) {
             let mut numbers = self.check_passage(claim).await?;
@@ -78,7 +84,7 @@ impl<'a> ReportCheck<'a> {
     }
 
     /// Finds nothing if the time is over or the evidence store has failed. That is not cached.
-    async fn check_passage(&self, claim: Claim) -> Result<Vec<DoubtfulNumber>, ApiError> {
+    async fn check_passage(&mut self, claim: Claim) -> Result<Vec<DoubtfulNumber>, ApiError> {
         let Checker { service, ledger, state, .. } = self.checker;
         let support = Support::of(state, &claim);
         let key = TextKey {
@@ -94,11 +100,12 @@ impl<'a> ReportCheck<'a> {
             return Ok(Vec::new());
         }
         // The check is a large future, of which each caller would otherwise keep a copy on the stack.
+        let deadline = self.deadline;
         let checking = async {
             let _permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
-            self.checker.check(&slot.key().text, support).boxed().await
+            self.checker.check(&slot.key().text, support, &mut self.findings).boxed().await
         };
-        let traced = match run_until(self.deadline, checking).await.transpose()? {
+        let traced = match run_until(deadline, checking).await.transpose()? {
             // After a failed read, a missing number may be in the evidence that was not read.
             Some(check) if check.is_conclusive() || check_reads().is_ok() => check.into_traced(),
             _ => return Ok(Vec::new()),
