@@ -25,8 +25,8 @@ use crate::model::state::{Action, State};
 use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::episodes::Lanes;
 use crate::rules::{
-    MeasurementStage, Verdict, find_next_action, list_done_actions, measured_verdict,
-    measurement_stage, stated_afterwards,
+    MeasurementStage, Verdict, find_next_action, measured_verdict, measurement_stage,
+    stated_afterwards,
 };
 use serde::{Deserialize, Serialize};
 
@@ -163,11 +163,11 @@ fn judge_report(reported: Option<StatedOutcome>) -> ActionStatus {
 pub fn is_picked_afterwards(state: &State, action: &Action) -> bool {
     // The alert's metric was fixed before the action, whenever it was attached to the action.
     let is_alert_metric =
-        action.expects.as_ref().is_some_and(|(_, effect)| state.is_alert_metric(effect));
+        || action.expects.as_ref().is_some_and(|(_, effect)| state.is_alert_metric(effect));
     // The releases that compared medians made no such exception, and their published reports are
     // rebuilt from the record.
     let is_by_medians = action.measured.is_some() && state.find_assessment(action).is_none();
-    stated_afterwards(action) && (!is_alert_metric || is_by_medians)
+    stated_afterwards(action) && (is_by_medians || !is_alert_metric())
 }
 
 impl Assessment {
@@ -243,15 +243,14 @@ impl ActionVerdict<'_> {
         if !has_unwatched_improvement || self.state.is_first_edition() {
             return false;
         }
-        let mut levels = list_done_actions(self.state).into_iter().filter_map(|other| {
-            other.expects.as_ref().filter(|(_, effect)| {
-                effect.source == metric.source && effect.ask.text() == metric.ask.text()
-            })?;
-            self.state.find_assessment(other).filter(|found| found.series == own.series)?.before
+        let mut levels = self.state.actions.values().filter_map(|other| {
+            let found = other.measured.as_ref().and(other.assessment.as_ref())?;
+            let before = found.before.filter(|level| improved.window.end <= level.window.start)?;
+            let (_, effect) = other.done.as_ref().and(other.expects.as_ref())?;
+            let is_same = effect.source == metric.source && effect.ask.text() == metric.ask.text();
+            (is_same && found.series == own.series && !self.state.is_retracted(other.id))
+                .then_some(before.value)
         });
-        levels.any(|later| {
-            improved.window.end <= later.window.start
-                && (later.value - failing.value).abs() < (later.value - improved.value).abs()
-        })
+        levels.any(|later| (later - failing.value).abs() < (later - improved.value).abs())
     }
 }

@@ -39,7 +39,7 @@ pub fn effect_windows(state: &State, action: &Action) -> Option<(Window, Window)
     if let Some(onset) = onset(state).filter(|onset| *onset < at) {
         before.start = before.start.max(onset.plus_secs(lookback.min(secs_since(onset) / 2)));
     }
-    for (_, other) in action_times(state) {
+    for (_, other) in list_times_between(state, before.start.plus_secs(-lookback), after.end) {
         if other < at {
             let skipped = (secs_since(other) - lookback).clamp(0, lookback);
             before.start = before.start.max(other.plus_secs(skipped));
@@ -80,10 +80,9 @@ pub fn measurement_stage(state: &State, action: &Action) -> Option<MeasurementSt
     let Some((before, after)) = measured_windows(state, action) else {
         return Some(MeasurementStage::Final);
     };
-    let included = action_times(state)
-        .find(|(_, other)| *other != at && before.start < *other && *other < after.end);
-    Some(if let Some((other, _)) = included {
-        MeasurementStage::IncludesAction(other)
+    let included = list_times_between(state, before.start, after.end);
+    Some(if let Some((other, _)) = included.iter().find(|(_, other)| *other != at) {
+        MeasurementStage::IncludesAction(*other)
     } else if onset(state).is_some_and(|onset| before.start < onset && onset < at) {
         MeasurementStage::IncludesHealthyTime
     } else if after.end < effect_windows(state, action)?.1.end {
@@ -120,10 +119,11 @@ pub fn lookback_secs(effect: &Effect) -> u32 {
 
 /// The time of the first action after `at`.
 pub fn find_next_action(state: &State, at: Micros) -> Option<Micros> {
-    action_times(state).map(|(_, other)| other).filter(|other| *other > at).min()
+    list_times_between(state, at, Micros(i64::MAX)).into_iter().map(|(_, other)| other).min()
 }
 
-fn action_times(state: &State) -> impl Iterator<Item = (ActionId, Micros)> {
-    let active = state.actions.values().filter(|action| !state.is_retracted(action.id));
-    active.filter_map(|action| Some((action.id, action.done.as_ref()?.at)))
+/// The actions that were done after `start` and before `end`, and are not retracted.
+fn list_times_between(state: &State, start: Micros, end: Micros) -> Vec<(ActionId, Micros)> {
+    let done = state.actions.values().filter_map(|one| Some((one.id, one.done.as_ref()?.at)));
+    done.filter(|(id, at)| start < *at && *at < end && !state.is_retracted(*id)).collect()
 }

@@ -14,7 +14,7 @@ mod estimate;
 
 pub use estimate::{Basis, Impact, ImpactTime};
 
-use super::{find_relapse, milestone_times};
+use super::{find_relapse, milestone::find_assigned_entry, onset};
 use crate::id::TimelineEntryId;
 use crate::model::event::{
     Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
@@ -73,13 +73,13 @@ impl Onset {
 
 /// Oldest first. Empty without the Onset milestone, because the first period is then unknown.
 pub(crate) fn list_onsets(state: &State) -> Vec<Onset> {
-    let [milestone, ..] = milestone_times(state);
-    let Some(at) = milestone.at else { return Vec::new() };
-    let mut onsets = vec![match milestone.moment.and_then(|id| state.moments.get(&id)) {
+    let Some(at) = onset(state) else { return Vec::new() };
+    let mut onsets = vec![match find_assigned_entry(state, Milestone::Onset) {
         Some(entry) => Onset::of_entry(entry.id, entry.occurred, false),
         None => Onset { at, until: None, entry: None, is_further: false },
     }];
-    let further = list_active_entries(state).filter(|entry| state.is_further_onset(entry.id));
+    let marked = list_active_entries(state).filter(|entry| entry.has_onset_mark);
+    let further = marked.filter(|entry| state.is_further_onset(entry.id));
     onsets.extend(further.map(|entry| Onset::of_entry(entry.id, entry.occurred, true)));
     onsets.sort_by_key(|onset| onset.at);
     onsets.dedup_by_key(|onset| onset.at);
@@ -151,18 +151,17 @@ fn list_timeline_periods(state: &State) -> Vec<ImpactPeriod> {
     let mut periods = Vec::new();
     for (position, onset) in onsets.iter().enumerate() {
         let next = onsets.get(position + 1).map(|next| next.at);
-        let is_before_next = |at: &Micros| next.is_none_or(|next| *at <= next);
         let span_end = onset.until.map(|until| next.map_or(until, |next| until.min(next)));
-        let mut ends: Vec<Micros> = recoveries.iter().copied().filter(is_before_next).collect();
+        let (ends, _) = split_after(&recoveries, next.unwrap_or(Micros(i64::MAX)));
         let mut began = onset.at;
         loop {
-            ends.retain(|end| began < *end);
+            let (_, ends) = split_after(ends, began);
             let healthy_from = ends.first().map(|first| span_end.unwrap_or(*first).max(*first));
             let again = healthy_from.and_then(|from| find_renewed_alert(&alerts, began, from));
             // If no recovery lies between the alert and the next onset, both belong to one outage,
             // so the alert starts no period.
-            let again = again.filter(|at| next.is_none() || ends.iter().any(|end| at < end));
-            let own_ends = ends.iter().copied().filter(|end| again.is_none_or(|at| *end < at));
+            let again = again.filter(|at| next.is_none() || Some(at) < ends.last());
+            let own_ends = ends.iter().copied().take_while(|end| again.is_none_or(|at| *end < at));
             let ended = own_ends.chain(span_end).max().filter(|end| began < *end);
             periods.push(ImpactPeriod { began, ended });
             let Some(at) = again else { break };
@@ -195,9 +194,14 @@ pub fn find_onset_of(state: &State, window: Window) -> Option<Micros> {
 /// The first of the sorted `alerts` after `recovered`. If the period from `began` had no alert, an
 /// alert soon after the recovery is taken to be that period's late alert, and is skipped.
 fn find_renewed_alert(alerts: &[Micros], began: Micros, recovered: Micros) -> Option<Micros> {
-    let was_alerted = alerts.iter().any(|at| (began..=recovered).contains(at));
+    let was_alerted = split_after(alerts, recovered).0.last() >= Some(&began);
     let earliest = if was_alerted { recovered } else { recovered.plus_secs(MAX_ALERT_DELAY_SECS) };
-    alerts.iter().copied().find(|at| earliest < *at)
+    split_after(alerts, earliest).1.first().copied()
+}
+
+/// Splits sorted times into those up to `at`, and the later ones.
+fn split_after(times: &[Micros], at: Micros) -> (&[Micros], &[Micros]) {
+    times.split_at(times.partition_point(|time| *time <= at))
 }
 
 /// Whether the investigation was not resumed after the `recovery`, or somebody has entered it since.

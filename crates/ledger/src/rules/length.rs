@@ -3,7 +3,7 @@
 //! A length is rounded if one of its ends is an estimate. For example, a deploy at 10:00:00 and errors
 //! from 10:04:02 are `4 min 2 s` apart. If the errors were entered as "about 10:04", it is `about 4 min`.
 
-use super::{Impact, MilestoneTime, find_known_start, milestone_times};
+use super::{Impact, MilestoneTime, find_known_start, onset};
 use crate::model::event::Precision;
 use crate::model::state::{State, TimelineEntry};
 use evidence::display::format_duration;
@@ -75,7 +75,7 @@ impl MilestoneTime {
     pub fn describe_offset(&self, state: Option<&State>) -> Option<String> {
         let (at, secs) = self.at.zip(self.since_onset_secs.filter(|secs| *secs != 0))?;
         let measured = state.and_then(|state| {
-            let onset = super::onset(state)?;
+            let onset = onset(state)?;
             Length::between(state, onset.min(at), onset.max(at))
         });
         let length = measured.unwrap_or(Length::estimate(secs.saturating_abs()));
@@ -97,8 +97,7 @@ fn is_only_a_day(state: &State, at: Micros) -> bool {
 }
 
 fn is_exact(state: &State, at: Micros) -> bool {
-    let [onset, ..] = milestone_times(state);
-    let is_estimated_onset = onset.at == Some(at) && state.qualify_onset().is_some();
+    let is_estimated_onset = onset(state) == Some(at) && state.qualify_onset().is_some();
     let is_vague = |entry: &TimelineEntry| entry.occurred.is_at(at) && !entry.occurred.is_exact();
     let mut chosen = state.find_period_choice().into_iter().flat_map(|choice| &choice.periods);
     let is_episode = chosen.any(|period| period.start == at);

@@ -4,7 +4,7 @@ use super::{find_past_end, incident_start};
 use crate::access::solo::find_first_manual_write;
 use crate::id::TimelineEntryId;
 use crate::model::event::{IncidentState, Milestone, TimelineEntryKind};
-use crate::model::state::{LifecycleChange, State};
+use crate::model::state::{LifecycleChange, State, TimelineEntry};
 use crate::model::webhook::WEBHOOK_LABEL;
 use evidence::time::{Micros, TimeContext};
 use serde::{Deserialize, Serialize};
@@ -42,12 +42,8 @@ pub fn state_since(state: &State) -> Option<Micros> {
 
 /// Returns all milestones in order, ignoring retracted entries.
 pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
-    let incident_onset = state.incident.as_ref().and_then(|incident| incident.onset);
-    let assigned = |milestone: Milestone| {
-        let id = state.milestones.get(&milestone).filter(|id| !state.is_retracted(**id))?;
-        state.moments.get(id)
-    };
-    let onset = assigned(Milestone::Onset).map(|entry| entry.occurred.at).or(incident_onset);
+    let assigned = |milestone| find_assigned_entry(state, milestone);
+    let onset = onset(state);
     let first_response = find_first_response(state, onset);
     let earliest = find_early_warning(state, onset).or(onset);
     let time_of = |milestone| match assigned(milestone) {
@@ -79,6 +75,11 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
             since_onset_secs: since.filter(|_| milestone != Milestone::Onset),
         }
     })
+}
+
+pub(super) fn find_assigned_entry(state: &State, milestone: Milestone) -> Option<&TimelineEntry> {
+    let id = state.milestones.get(&milestone).filter(|id| !state.is_retracted(**id))?;
+    state.moments.get(id).map(AsRef::as_ref)
 }
 
 /// The last alert before the incident was opened, if the impact began only after that opening.
@@ -158,8 +159,8 @@ pub fn may_be_mitigated(state: &State) -> bool {
 
 /// When the incident began, if recorded.
 pub fn onset(state: &State) -> Option<Micros> {
-    let [onset, ..] = milestone_times(state);
-    onset.at
+    let assigned = find_assigned_entry(state, Milestone::Onset).map(|entry| entry.occurred.at);
+    assigned.or_else(|| state.incident.as_ref()?.onset)
 }
 
 impl State {

@@ -4,7 +4,7 @@
 //! words that they share. A term counts for less the more entries have it.
 
 use super::support::{evidence_behind, supporting_evidence};
-use super::{HypothesisState, milestone_times, state_of};
+use super::{HypothesisState, onset, state_of};
 use crate::id::EvidenceId;
 use crate::model::event::{EntryType, TimelineEntryKind};
 use crate::model::state::{Hypothesis, State, TimelineEntry};
@@ -32,8 +32,7 @@ pub struct RelatedEntry<'a> {
 
 /// When the impact began, or else when the incident was opened.
 pub fn incident_start(state: &State) -> Micros {
-    let [onset, ..] = milestone_times(state);
-    onset.at.or(state.incident.as_ref().map(|incident| incident.opened.at)).unwrap_or(state.at)
+    onset(state).or(state.incident.as_ref().map(|incident| incident.opened.at)).unwrap_or(state.at)
 }
 
 /// Whether the entry is about a change to the system, such as a deploy.
