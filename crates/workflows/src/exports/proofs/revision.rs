@@ -25,6 +25,7 @@ use ledger::rules::{
 };
 use report::placed_figures::list_evidence;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::OnceLock;
 use views::proof::ProofRequest;
 
 /// Computes the revisions of the proofs of one state. They are not stable across builds.
@@ -32,6 +33,8 @@ pub(super) struct Revisions<'a> {
     context: ProofContext<'a>,
     /// A hasher that already includes the inputs common to all proofs.
     shared: DefaultHasher,
+    /// The result of [`hash_events`], which the proof of every action needs.
+    events: OnceLock<u64>,
 }
 
 impl<'a> Revisions<'a> {
@@ -51,7 +54,7 @@ impl<'a> Revisions<'a> {
         }
         (incident_start(state).millis(), state.redactions.len()).hash(&mut shared);
         state.alert().map(|alert| (alert.name, alert.chart, alert.threshold)).hash(&mut shared);
-        Self { context, shared }
+        Self { context, shared, events: OnceLock::new() }
     }
 
     /// A number that changes when an event may have changed the answer to `request`.
@@ -78,10 +81,13 @@ impl<'a> Revisions<'a> {
                 if let Some(counts) = find_final_leadership(state) {
                     add_shown_evidence(state, counts, hasher);
                 }
-                add_events(state, hasher);
+                self.add_events(hasher);
                 state.fallen.len().hash(hasher);
             }
-            ProofRequest::Effect(id) => add_effect(state, *id, hasher),
+            ProofRequest::Effect(id) => {
+                add_measurements(state, *id, hasher);
+                self.add_events(hasher);
+            }
             ProofRequest::Figure(request) => {
                 if let Ok(basis) = &request.basis {
                     self.add_request(basis, hasher);
@@ -106,8 +112,12 @@ impl<'a> Revisions<'a> {
                 add_item(state, record.id.into(), hasher);
             }
             // An analysis compares the times before and after a change or an action.
-            add_events(state, hasher);
+            self.add_events(hasher);
         }
+    }
+
+    fn add_events(&self, hasher: &mut DefaultHasher) {
+        self.events.get_or_init(|| hash_events(self.context.stored.state)).hash(hasher);
     }
 }
 
@@ -120,19 +130,19 @@ fn add_shown_evidence(state: &State, id: EvidenceId, hasher: &mut DefaultHasher)
     add_item(state, id.into(), hasher);
 }
 
-fn add_effect(state: &State, id: ActionId, hasher: &mut DefaultHasher) {
+fn add_measurements(state: &State, id: ActionId, hasher: &mut DefaultHasher) {
     let measured = state.actions.get(&id).and_then(|action| action.measured.as_ref());
     if let Some((_, before, after)) = measured {
         add_shown_evidence(state, before.evidence, hasher);
         add_shown_evidence(state, after.evidence, hasher);
     }
-    add_events(state, hasher);
 }
 
-/// Adds the actions, the timeline and the changes of status.
-fn add_events(state: &State, hasher: &mut DefaultHasher) {
+/// A hash of the actions, the timeline and the changes of status.
+fn hash_events(state: &State) -> u64 {
+    let hasher = &mut DefaultHasher::new();
     for action in state.actions.values() {
-        // An action has many fields and no `Hash`, and an incident has few actions.
+        // An action has many fields and no `Hash`.
         format!("{action:?}").hash(hasher);
         add_item(state, action.id.into(), hasher);
     }
@@ -141,6 +151,7 @@ fn add_events(state: &State, hasher: &mut DefaultHasher) {
         add_item(state, entry.id.into(), hasher);
     }
     (&state.milestones, state.lifecycle.len()).hash(hasher);
+    hasher.finish()
 }
 
 /// Adds an item's retraction, and its optional fields such as a title, a unit or a time zone.
