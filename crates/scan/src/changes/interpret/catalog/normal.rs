@@ -9,6 +9,7 @@ use evidence::display::format_value;
 use evidence::telemetry::spellings::list_spellings;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -35,6 +36,16 @@ pub(in crate::changes) struct Normal {
     pub object: Vec<String>,
     /// A lower figure is not worth a line.
     pub ignore_below: Option<f64>,
+    /// Every spelling of `names`, the best first. The title of each query searches them.
+    #[serde(skip)]
+    selectors: OnceLock<Vec<Selector>>,
+}
+
+#[derive(Debug)]
+struct Selector {
+    /// As [`MetricNames`] writes its keys.
+    key: String,
+    matchers: String,
 }
 
 #[derive(Debug, Default, PartialEq, Deserialize)]
@@ -103,19 +114,26 @@ impl Normal {
                 derived: Some(derived),
             });
         }
-        self.names.iter().find_map(|Limit { metric, when }| {
-            let matchers = String::from(when.clone());
-            let find = |name: &str, matchers: String| {
-                Some(Form { metric: available.find(name)?, matchers, derived: None })
-            };
-            let spellings = list_spellings(metric);
-            if spellings.is_empty() {
-                return find(metric, matchers);
-            }
-            spellings.iter().find_map(|spelling| {
-                find(&spelling.metric, join_matchers(&spelling.matcher, &matchers))
-            })
+        let selectors = self.selectors.get_or_init(|| self.list_selectors());
+        selectors.iter().find_map(|Selector { key, matchers }| {
+            let metric = available.0.get(key).copied()?;
+            Some(Form { metric, matchers: matchers.clone(), derived: None })
         })
+    }
+
+    fn list_selectors(&self) -> Vec<Selector> {
+        let mut selectors = Vec::new();
+        for Limit { metric, when } in &self.names {
+            let (spellings, matchers) = (list_spellings(metric), String::from(when.clone()));
+            selectors.extend(spellings.iter().map(|spelling| Selector {
+                key: MetricNames::normalize(&spelling.metric),
+                matchers: join_matchers(&spelling.matcher, &matchers),
+            }));
+            if spellings.is_empty() {
+                selectors.push(Selector { key: MetricNames::normalize(metric), matchers });
+            }
+        }
+        selectors
     }
 
     /// Whether every member that reports the signal gives the figure of the whole cluster.
