@@ -1,6 +1,7 @@
 //! Stores, analyzes and imports uploaded files and pasted text.
 
 mod dump_series;
+mod duplicates;
 pub(crate) mod entries;
 pub mod images;
 pub mod preview;
@@ -132,6 +133,7 @@ pub struct FilesMemory {
     max_file_mib: OnceLock<u32>,
     analyses: ParseCache<Corrections, Arc<FileAnalysis>>,
     file_layouts: ParseCache<Corrections, FileLayout>,
+    hash_indexes: duplicates::HashIndexes,
 }
 
 impl FilesMemory {
@@ -140,6 +142,7 @@ impl FilesMemory {
             max_file_mib: OnceLock::default(),
             analyses: ParseCache::new(caches),
             file_layouts: text::build_layout_cache(caches),
+            hash_indexes: duplicates::build_cache(caches),
         }
     }
 }

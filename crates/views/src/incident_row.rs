@@ -5,7 +5,7 @@ use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
-use ledger::rules::{HypothesisState, milestone_times, state_of};
+use ledger::rules::{HypothesisState, onset, state_of};
 use ledger::text::Prose;
 use serde::{Deserialize, Serialize};
 
@@ -49,14 +49,13 @@ pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
         .hypotheses
         .values()
         .filter(|hypothesis| matches!(state_of(state, hypothesis), HypothesisState::Surviving(_)));
-    let [onset, ..] = milestone_times(state);
     Some(IncidentRow {
         slug: slug.clone(),
         title: incident.title.clone(),
         severity: incident.severity,
         state: incident.state,
         solo: incident.solo,
-        onset: onset.at,
+        onset: onset(state),
         is_onset_bound: state.is_onset_bound(),
         is_onset_estimated: state.qualify_onset().is_some(),
         opened: incident.opened.at,

@@ -61,7 +61,7 @@ impl Files {
                 search,
             )
             .await?;
-        let existing = TimelineIndex::new(state, false);
+        let existing = TimelineIndex::new(state, evidence, false, &|_| false);
         let row = |entry: &Entry| TimestampedRow {
             index: entry.index,
             occurred: occurred(entry, self.clock.now()),
@@ -195,8 +195,13 @@ impl Files {
         let is_wanted = |entry: &&Entry| {
             (form.all || chosen.contains(&entry.index)) && !foreign.contains(&entry.index)
         };
-        let (existing, messages) =
-            (TimelineIndex::new(&state, form.all), Messages::new(&state, form.all));
+        let times: BTreeSet<Micros> = (found.entries.iter())
+            .filter_map(|entry| Some(apply_zone(entry, &time_zone).ok()?.at))
+            .collect();
+        // A span in a query's result may continue one that began at any time.
+        let may_match = |at: Micros| record.run().is_some() || times.contains(&at);
+        let existing = TimelineIndex::new(&state, form.evidence, form.all, &may_match);
+        let messages = Messages::new(&state, form.all, &times);
         let whole = matches!(record.what, EvidenceKind::Run(_))
             && found.entries.iter().all(|entry| {
                 is_wanted(&entry) || existing.lines.contains_key(&(form.evidence, entry.index))
@@ -484,7 +489,7 @@ fn occurred(entry: &Entry, now: Micros) -> Occurred {
     Occurred { at: entry.at, until: entry.until.filter(|_| !open), open, precision }
 }
 
-/// Existing timeline entries, indexed by cited line and by time and identity.
+/// The timeline entries that an import can match, indexed by cited line and by time and identity.
 #[derive(Default)]
 struct TimelineIndex<'a> {
     lines: BTreeMap<(EvidenceId, u32), &'a TimelineEntry>,
@@ -492,7 +497,13 @@ struct TimelineIndex<'a> {
 }
 
 impl<'a> TimelineIndex<'a> {
-    fn new(state: &'a State, include_retracted: bool) -> Self {
+    /// Indexes only the lines of `evidence`, and the times that `may_match`.
+    fn new(
+        state: &'a State,
+        evidence: EvidenceId,
+        include_retracted: bool,
+        may_match: &dyn Fn(Micros) -> bool,
+    ) -> Self {
         let mut existing = Self::default();
         let transfers = state.transfers();
         // An alert that was moved out needs a new entry if it comes back.
@@ -508,7 +519,9 @@ impl<'a> TimelineIndex<'a> {
         // Active entries are inserted last, so they win over retracted duplicates.
         for entry in retracted.into_iter().filter(|_| include_retracted).chain(active) {
             for cite in &entry.cites {
-                if let (AnyId::EvidenceId(id), Some(line)) = (cite.id, cite.line) {
+                if let (AnyId::EvidenceId(id), Some(line)) = (cite.id, cite.line)
+                    && id == evidence
+                {
                     existing.lines.insert((id, line), entry);
                 }
             }
@@ -517,7 +530,9 @@ impl<'a> TimelineIndex<'a> {
             let reported_start = state.find_reported_start(entry.id);
             for (at, text) in earlier.chain([(entry.occurred.at, &entry.text)]) {
                 let at = reported_start.unwrap_or(at);
-                existing.versions.insert((at, identify(&entry.told.id, text)), entry);
+                if may_match(at) {
+                    existing.versions.insert((at, identify(&entry.told.id, text)), entry);
+                }
             }
         }
         existing

@@ -6,7 +6,7 @@ use crate::commands::execute::Executed;
 use crate::failed;
 use crate::files::ByteStream;
 use crate::files::images::{SIGNATURE_BYTES, detect_image_type};
-use crate::parsing::{is_redacted, raw_of};
+use crate::parsing::raw_of;
 use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use evidence::time::{Micros, TimeError, TimeFieldError, capture_time};
@@ -212,13 +212,15 @@ impl Files {
         // Authorize before writing anything to disk.
         may(&state, &caller.actor, Act::Write(&upload.to_command(taken_at, None)))
             .map_err(ApiError::from)?;
+        // The writes below would have to copy a state that is still held.
+        drop(state);
         let chunks = upload.detect_image(chunks).await?;
         let mut head = Vec::new();
         let (raw, sha256) = self.store_blob(ledger, &upload.media_type, chunks, &mut head).await?;
         // Alertmanager retries until it succeeds, and resends unchanged alerts every few hours.
         let duplicate = match upload.import_as {
             Some(TimelineEntryKind::Alert) => {
-                self.find_duplicate(ledger, &upload.stream, &raw, &sha256).await?
+                self.find_duplicate(ledger, &upload.stream, raw.size_bytes, &sha256).await?
             }
             _ => None,
         };
@@ -349,28 +351,6 @@ impl Files {
             writer.write(&chunk).await.map_err(explain_failure)?;
         }
         writer.finish(false).await.map_err(explain_failure)
-    }
-
-    /// Finds evidence in the stream with identical content.
-    async fn find_duplicate(
-        &self,
-        ledger: &LedgerId,
-        stream: &StreamKey,
-        raw: &BlobRef,
-        sha256: &str,
-    ) -> Result<Option<EvidenceId>, ApiError> {
-        let state = self.incidents.state(ledger).await?;
-        for record in state.evidence.values().filter(|record| record.stream == *stream) {
-            let Some(known) = raw_of(record).filter(|known| {
-                known.size_bytes == raw.size_bytes && !is_redacted(&state, &known.body)
-            }) else {
-                continue;
-            };
-            if self.bodies.facts(ledger, &known.body).await.map_err(failed)?.sha256 == sha256 {
-                return Ok(Some(record.id));
-            }
-        }
-        Ok(None)
     }
 
     async fn import_upload(

@@ -73,7 +73,9 @@ impl AlertFacts {
             firings: KnownFirings::of(state),
             unresolved: firing.iter().map(|alert| alert.fingerprint.clone()).collect(),
             transfers: state.transfers(),
-            unattended_since: is_unattended(state).then(|| state.find_all_resolved()).flatten(),
+            unattended_since: (firing.is_empty() && is_unattended(state))
+                .then(|| state.find_all_resolved())
+                .flatten(),
             firing_since: state
                 .first_look_status()
                 .and_then(|_| firing.iter().map(|alert| alert.since).max()),

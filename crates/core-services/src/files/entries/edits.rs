@@ -6,24 +6,23 @@
 use evidence::logs::entries::{Entries, Entry};
 use evidence::time::Micros;
 use ledger::model::state::{State, TimelineEntry};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Timeline entries by time and author; `None` marks an ambiguous key.
 pub(super) struct Messages<'a>(BTreeMap<(Micros, &'a str), Option<&'a TimelineEntry>>);
 
 impl<'a> Messages<'a> {
-    pub fn new(state: &'a State, include_retracted: bool) -> Self {
+    /// Keeps only the messages that were sent at one of the `times`.
+    pub fn new(state: &'a State, include_retracted: bool, times: &BTreeSet<Micros>) -> Self {
         let mut messages: BTreeMap<(Micros, &str), Option<&TimelineEntry>> = BTreeMap::new();
-        for entry in state
-            .moments
-            .values()
-            .filter(|entry| include_retracted || !state.is_retracted(entry.id))
-        {
+        for entry in state.moments.values() {
             let sent = entry.earlier.first().map_or(entry.occurred, |(_, occurred, _)| *occurred);
-            messages
-                .entry((sent.at, entry.told.who.as_str()))
-                .and_modify(|known| *known = None)
-                .or_insert(Some(entry));
+            if times.contains(&sent.at) && (include_retracted || !state.is_retracted(entry.id)) {
+                messages
+                    .entry((sent.at, entry.told.who.as_str()))
+                    .and_modify(|known| *known = None)
+                    .or_insert(Some(entry));
+            }
         }
         Self(messages)
     }
