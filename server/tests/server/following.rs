@@ -7,6 +7,9 @@ use ledger::id::Slug;
 use ledger::rules::action_status::find_current_assessment;
 use ledger::rules::assessment::Judgement::{self, NoEffect, Recovered};
 use ledger::rules::episodes::RuleStatus::{self, Clear, Firing, NotRead};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 /// 10 September 2026, 13:00:00 UTC.
 const ONSET: Micros = Micros(1_789_045_200_000_000);
@@ -89,4 +92,27 @@ async fn a_rule_that_has_fired_for_three_weeks_is_still_followed() {
     server.restart(10 * MINUTE).await;
     server.run_until(after(21 * DAY + 3 * HOUR), HOUR).await;
     check_record(&server, &incident, Clear, &[]).await;
+}
+
+#[tokio::test]
+async fn an_old_incident_that_cannot_close_sends_one_query_in_15_minutes() {
+    let after = |secs| ONSET.plus_secs(secs);
+    let (fault, queries) = (ONSET..after(60 * DAY), Arc::new(AtomicUsize::new(0)));
+    let source = Gauge { faults: vec![fault] }.serve_counting(queries.clone()).await;
+    let mut server = Simulation::start(source, after(2 * MINUTE)).await;
+    let mut alert = Gauge::describe_alert(ONSET);
+    let incident = server.notify(alert.clone()).await;
+    server.run_until(after(10 * MINUTE), 2 * MINUTE).await;
+    alert["status"] = "resolved".into();
+    alert["endsAt"] = server.now().rfc3339().into();
+    server.notify(alert).await;
+    server.run_until(after(30 * DAY), DAY).await;
+
+    server.close_untouched_after = Some(Duration::from_mins(30));
+    server.restart(0).await;
+    server.run_until(after(30 * DAY + MINUTE), 5).await;
+    queries.store(0, Ordering::Relaxed);
+    server.run_until(after(30 * DAY + 36 * MINUTE), 30).await;
+    assert_eq!(queries.load(Ordering::Relaxed), 2);
+    check_record(&server, &incident, Firing, &[]).await;
 }

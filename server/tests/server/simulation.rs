@@ -42,6 +42,8 @@ pub struct Simulation {
     client: reqwest::Client,
     token: String,
     folder: TempDir,
+    /// How long an incident that nobody touches stays open after its alerts. A restart applies it.
+    pub close_untouched_after: Option<Duration>,
 }
 
 /// All that a restart loses.
@@ -59,7 +61,7 @@ impl Simulation {
     pub async fn start(source: SocketAddr, now: Micros) -> Self {
         store::tls::install_provider();
         let (folder, link) = (tempfile::tempdir().unwrap(), Link::open(source).await);
-        let server = Server::start(&folder, &link, now).await;
+        let server = Server::start(&folder, &link, now, None).await;
         let engine = &server.engine;
         let ada = NewPerson { name: "Ada", admin: true, agent: false };
         engine.auth.add_without_password(&"ada".into(), ada, now).await.unwrap();
@@ -67,7 +69,7 @@ impl Simulation {
         let token = NewToken::new("Alerts", TokenScope::Personal);
         let token = engine.members.create_token(&session, token).await.unwrap().secret;
         let client = reqwest::Client::builder().no_proxy().timeout(HANG_LIMIT).build().unwrap();
-        Self { link, server, client, token, folder }
+        Self { link, server, client, token, folder, close_untouched_after: None }
     }
 
     pub fn now(&self) -> Micros {
@@ -87,7 +89,8 @@ impl Simulation {
     /// Replaces the server with one that has only its data folder.
     pub async fn restart(&mut self, downtime_secs: i64) {
         let now = self.now().plus_secs(downtime_secs);
-        self.server = Server::start(&self.folder, &self.link, now).await;
+        self.server =
+            Server::start(&self.folder, &self.link, now, self.close_untouched_after).await;
     }
 
     /// Calls the REST API as Ada, and expects success.
@@ -125,7 +128,12 @@ impl Simulation {
 }
 
 impl Server {
-    async fn start(folder: &TempDir, link: &Link, now: Micros) -> Self {
+    async fn start(
+        folder: &TempDir,
+        link: &Link,
+        now: Micros,
+        close_after: Option<Duration>,
+    ) -> Self {
         let url = format!("http://{}", link.address);
         let config = format!("[[source]]\nname = 'metrics'\nkind = 'prometheus'\nurl = '{url}'");
         let config = Config::parse(&config, "inquest.toml".as_ref(), &|_| None).unwrap();
@@ -145,6 +153,7 @@ impl Server {
         let engine = Engine::with_manual_time(parts, &time);
         let mut settings = AutomationConfig::default();
         settings.runs_first_pass = true;
+        settings.close_untouched_after = close_after;
         let (running, stopped) = watch::channel(false);
         let router = public_api::router(&engine, &settings, stopped);
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

@@ -10,6 +10,8 @@ use serde_json::{Value, json};
 use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::net::TcpListener;
 use url::form_urlencoded;
 
@@ -29,9 +31,16 @@ pub struct Gauge {
 impl Gauge {
     /// Serves until the test ends.
     pub async fn serve(self) -> SocketAddr {
+        self.serve_counting(Arc::default()).await
+    }
+
+    /// Also adds each query of the gauge to `queries`.
+    pub async fn serve_counting(self, queries: Arc<AtomicUsize>) -> SocketAddr {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let answer = move |uri: Uri, body: String| async move {
+            let is_about_gauge = body.contains(METRIC) || uri.to_string().contains(METRIC);
+            queries.fetch_add(is_about_gauge.into(), Ordering::Relaxed);
             Json(json!({ "status": "success", "data": self.answer(&uri, &body) }))
         };
         tokio::spawn(axum::serve(listener, Router::new().fallback(answer)).into_future());

@@ -24,7 +24,8 @@ const MIN_UNCONFIRMED_SECS: i64 = 86_400;
 /// A reading of the rules is shared for this long, so an earlier attempt would learn nothing.
 const MIN_RETRY_SECS: i64 = 15;
 /// The follower reads the rules on its own schedule, and any change that it records brings an attempt.
-/// The retries only cover a reading that was too slow.
+/// The retries only cover a reading that was too slow, so they send no query until the record allows
+/// the closing.
 const MAX_RETRY_SECS: i64 = 3_600;
 
 /// Closes the untouched incidents of one server, and remembers which it could not close.
@@ -66,9 +67,7 @@ impl Closer {
         let now = service.clock.now();
         for ledger in service.summaries.list_matching(|summary| self.is_due(summary, now)) {
             // A failure is logged, and the next round tries again.
-            let Ok(outcome) = service.close_untouched(&ledger, self.after_secs).await else {
-                continue;
-            };
+            let Ok(outcome) = self.attempt(service, &ledger).await else { continue };
             let first_attempt = match self.waiting.remove(&ledger) {
                 Some(Wait::Retry { first_attempt, .. }) => first_attempt,
                 Some(Wait::Forever) | None => now,
@@ -85,6 +84,20 @@ impl Closer {
                 }
             }
         }
+    }
+
+    async fn attempt(&self, service: &Alerts, ledger: &LedgerId) -> Result<Outcome, ApiError> {
+        if self.waiting.contains_key(ledger) {
+            let state = service.incidents.state(ledger).await?;
+            if let Some(resolved) = state.find_all_resolved() {
+                let closing = plan_closing(&state, &state.list_lanes(), resolved, self.after_secs);
+                let due = closing.map(|closing| closing.due);
+                if due.is_none_or(|due| service.clock.now() < due) {
+                    return Ok(Outcome::Open { seq: state.seq, due });
+                }
+            }
+        }
+        service.close_untouched(ledger, self.after_secs).await
     }
 
     fn is_due(&self, summary: &Summary, now: Micros) -> bool {
