@@ -13,8 +13,8 @@ mod tests;
 
 pub use cause::Cause;
 
-use evidence::import::paste::find_syntax_hint;
 use evidence::query::Query;
+use evidence::query::hints::find_syntax_hint;
 use evidence::reading::{Reading, Summary};
 use evidence::time::{Micros, Window};
 use prober::Prober;

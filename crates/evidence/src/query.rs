@@ -10,6 +10,7 @@ mod constructors;
 #[cfg(feature = "readers")]
 pub mod dsl;
 pub mod explore;
+pub mod hints;
 pub mod kql;
 pub mod mcp;
 pub mod pattern;
@@ -22,6 +23,7 @@ pub(crate) mod shape;
 mod statement;
 mod stored;
 pub(crate) mod title;
+pub mod variables;
 pub mod zero_fill;
 
 pub use crate::query::title::{

@@ -7,7 +7,6 @@ mod alert;
 mod curl;
 mod documents;
 mod grafana;
-mod hints;
 mod kibana;
 mod kql;
 mod params;
@@ -18,13 +17,13 @@ mod shell;
 mod sources;
 mod times;
 
+pub use crate::query::variables::fill_intervals;
 pub use alert::{
     FiringAlert, parse_severity, rank_severity, read_alert, remove_raw_values, title_alerts,
 };
-pub use grafana::variables::{fill_intervals, is_filled_from};
-pub use hints::{find_kql_hint, find_lucene_hint, find_syntax_hint};
 pub use kql::{build_kql_search, is_distinctly_kql, translate_kql};
 
+use crate::query::variables::DEFAULT_POINTS;
 use crate::query::{Query, SourceKind};
 use crate::time::{Micros, TimeError, Zone};
 use params::Params;
@@ -33,9 +32,6 @@ use url::Url;
 
 /// Longer input is treated as plain text.
 const MAX_TEXT_BYTES: usize = 262_144;
-
-/// The number of points a range query aims for when the input has no step.
-const DEFAULT_POINTS: u32 = 250;
 
 /// A configured source that pasted text can refer to.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,7 +7,8 @@
 //! finds `Cart`, but not `cart-db`.
 
 use crate::filter::append_hint;
-use evidence::import::paste::{find_kql_hint, translate_kql};
+use evidence::import::paste::translate_kql;
+use evidence::query::hints::find_kql_hint;
 use evidence::telemetry::FieldRole;
 use evidence::time::{Micros, parse_timestamp};
 use serde_json::Value;

@@ -2,7 +2,7 @@
 //! must stay readable.
 
 use evidence::display::format_value;
-use evidence::import::paste::{find_kql_hint, find_lucene_hint};
+use evidence::query::hints::{find_kql_hint, find_lucene_hint};
 use evidence::telemetry::Roles;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};

@@ -1,7 +1,7 @@
 //! Adds to a result the hint about syntax that its query has brought along from another tool.
 
-use evidence::import::paste::find_syntax_hint;
 use evidence::query::QuerySpec;
+use evidence::query::hints::find_syntax_hint;
 use evidence::reading::{Outcome, Reading, Remark, RemarkLevel};
 
 /// The hint is only a note beside a result that has data, because the text may be meant literally.

@@ -2,7 +2,7 @@
 //! scrapes.
 
 use crate::queries::Queries;
-use evidence::import::paste::fill_intervals;
+use evidence::query::variables::fill_intervals;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Data;
 use ledger::id::ActorId;

@@ -1,17 +1,16 @@
 //! Grafana URLs. An Explore URL contains its queries; a dashboard URL does not.
 
 mod logql;
-pub(super) mod variables;
 
 use super::documents::DocumentSearch;
 use super::{Context, Params, Result, Translation, Untranslatable, times};
-use crate::query::{Query, QuerySpec, SourceKind};
+use crate::query::variables::{
+    DEFAULT_SCRAPE_SECS, Intervals, Variable, list_promql_variables, list_variables,
+};
+use crate::query::{MAX_QUERY_CHARS, Query, QuerySpec, SourceKind};
 use crate::time::Window;
 use serde_json::{Value, json};
 use url::Url;
-use variables::{
-    DEFAULT_SCRAPE_SECS, Intervals, list_promql_variables, list_variables, substitute,
-};
 
 pub(super) fn translate_explore(
     url: &Url,
@@ -197,4 +196,31 @@ fn get_text<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
 
 fn is_set(object: &Value, flag: &str) -> bool {
     object.get(flag) == Some(&Value::Bool(true))
+}
+
+/// Replaces the `variables` of a query from a URL. One that has no value is an error.
+fn substitute(
+    text: &str,
+    variables: &[Variable<'_>],
+    intervals: Option<&Intervals>,
+    notes: &mut Vec<String>,
+) -> Result<String> {
+    if text.chars().count() > MAX_QUERY_CHARS {
+        return Err(format!("the query is longer than {MAX_QUERY_CHARS} characters").into());
+    }
+    let (mut filled, mut copied) = (String::new(), 0);
+    for variable in variables {
+        let name = variable.name;
+        let value = intervals.and_then(|known| known.find_value(variable)).ok_or_else(|| {
+            format!("the URL does not contain a value for the variable ${name}: {text:.500}")
+        })?;
+        let note = format!("${name} became {value}.");
+        if !notes.contains(&note) {
+            notes.push(note);
+        }
+        filled.extend([text.get(copied..variable.start).unwrap_or_default(), value.as_str()]);
+        copied = variable.span().end;
+    }
+    filled.push_str(text.get(copied..).unwrap_or_default());
+    Ok(filled)
 }

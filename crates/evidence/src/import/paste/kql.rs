@@ -3,11 +3,11 @@
 mod detect;
 mod parser;
 
-pub(super) use detect::describe_lucene_syntax;
 pub use detect::is_distinctly_kql;
 
 use super::documents::{all_of, any_of, negate, sort_by};
-use super::{Result, Untranslatable, find_kql_hint, times};
+use super::{Result, Untranslatable, times};
+use crate::query::hints::find_kql_hint;
 use crate::query::kql::{Kql, TEXT_KEY};
 use crate::query::{MAX_QUERY_CHARS, QuerySpec};
 use parser::{Expr, Literal, MAX_FIELD_BYTES};

@@ -34,7 +34,7 @@ fn a_sent_query_is_recognized_by_its_text_with_variables() {
         ("rate(x[5m])", "rate(x[1m])", false),
     ] {
         let sent = Query { ask: QuerySpec::promql_range(sent, 60), window: query.window };
-        assert_eq!(evidence::import::paste::is_filled_from(&sent, typed), expected, "{typed}");
+        assert_eq!(evidence::query::variables::is_filled_from(&sent, typed), expected, "{typed}");
     }
 }
 

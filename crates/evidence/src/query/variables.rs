@@ -1,24 +1,25 @@
 //! Grafana's template variables: `$name`, `${name}`, `${name:format}` and `[[name]]`.
 
-use crate::import::paste::{DEFAULT_POINTS, Result};
 use crate::query::scanner::{self, TokenKind};
 use crate::query::{MAX_QUERY_CHARS, Query};
 use crate::time::{Micros, Window, default_step, duration_text};
 use std::ops::Range;
 
+/// The number of points a range query aims for when the input has no step.
+pub(crate) const DEFAULT_POINTS: u32 = 250;
 /// The scrape interval that Grafana assumes, unless the source declares one or the query sets "Min step".
-pub(super) const DEFAULT_SCRAPE_SECS: u32 = 15;
+pub(crate) const DEFAULT_SCRAPE_SECS: u32 = 15;
 /// Grafana's rate interval spans at least this many scrapes.
 const SCRAPES_PER_RATE: u32 = 4;
 /// Bounds the search for a closing bracket.
 const MAX_VARIABLE_BYTES: usize = 128;
 
 /// One use of a variable in a query.
-pub(in crate::import::paste) struct Variable<'a> {
+pub(crate) struct Variable<'a> {
     pub written: &'a str,
     /// The offset in bytes.
     pub start: usize,
-    name: &'a str,
+    pub name: &'a str,
     /// What follows the name's colon. It is empty if there is none.
     format: &'a str,
 }
@@ -54,7 +55,7 @@ fn is_name_char(char: char) -> bool {
 
 /// Leaves out an escaped `$`, and the named capture groups that `label_replace` refers to. A text
 /// that is too long to be run has no variables.
-pub(in crate::import::paste) fn list_variables(text: &str) -> Vec<Variable<'_>> {
+pub(crate) fn list_variables(text: &str) -> Vec<Variable<'_>> {
     if text.chars().count() > MAX_QUERY_CHARS {
         return Vec::new();
     }
@@ -68,7 +69,7 @@ pub(in crate::import::paste) fn list_variables(text: &str) -> Vec<Variable<'_>> 
 }
 
 /// Like [`list_variables`], without those in comments.
-pub(in crate::import::paste) fn list_promql_variables(text: &str) -> Vec<Variable<'_>> {
+pub(crate) fn list_promql_variables(text: &str) -> Vec<Variable<'_>> {
     let mut variables = list_variables(text);
     for comment in scanner::promql(text).filter(|token| token.kind == TokenKind::Comment) {
         variables.retain(|variable| !comment.span().contains(&variable.start));
@@ -77,7 +78,7 @@ pub(in crate::import::paste) fn list_promql_variables(text: &str) -> Vec<Variabl
 }
 
 /// The values of the variables that Grafana derives from a time range.
-pub(super) struct Intervals {
+pub(crate) struct Intervals {
     window: Window,
     pub interval_secs: u32,
     pub rate_secs: u32,
@@ -92,7 +93,7 @@ impl Intervals {
         Self { window, interval_secs, rate_secs }
     }
 
-    fn find_value(&self, variable: &Variable<'_>) -> Option<String> {
+    pub fn find_value(&self, variable: &Variable<'_>) -> Option<String> {
         match variable.name {
             "__from" => format_time(self.window.start, variable.format),
             "__to" => format_time(self.window.end, variable.format),
@@ -162,31 +163,4 @@ pub fn is_filled_from(sent: &Query, typed: &str) -> bool {
         compared = variable.span().end;
     }
     sent.ask.is_promql() && typed.get(compared..) == Some(rest)
-}
-
-/// Replaces the `variables` of a query from a URL. One that has no value is an error.
-pub(super) fn substitute(
-    text: &str,
-    variables: &[Variable<'_>],
-    intervals: Option<&Intervals>,
-    notes: &mut Vec<String>,
-) -> Result<String> {
-    if text.chars().count() > MAX_QUERY_CHARS {
-        return Err(format!("the query is longer than {MAX_QUERY_CHARS} characters").into());
-    }
-    let (mut filled, mut copied) = (String::new(), 0);
-    for variable in variables {
-        let name = variable.name;
-        let value = intervals.and_then(|known| known.find_value(variable)).ok_or_else(|| {
-            format!("the URL does not contain a value for the variable ${name}: {text:.500}")
-        })?;
-        let note = format!("${name} became {value}.");
-        if !notes.contains(&note) {
-            notes.push(note);
-        }
-        filled.extend([text.get(copied..variable.start).unwrap_or_default(), value.as_str()]);
-        copied = variable.span().end;
-    }
-    filled.push_str(text.get(copied..).unwrap_or_default());
-    Ok(filled)
 }

@@ -3,10 +3,12 @@
 //!
 //! Such text may also be meant literally, so a hint never keeps a query from running.
 
-use super::grafana::variables::{Variable, list_promql_variables, list_variables};
-use super::kql::describe_lucene_syntax;
+mod lucene;
+
+use super::variables::{Variable, list_promql_variables, list_variables};
 use crate::query::QuerySpec;
 use crate::query::scanner::{self, TokenKind};
+use lucene::describe_lucene_syntax;
 
 /// More names would bury the advice.
 const MAX_NAMED_VARIABLES: usize = 8;
