@@ -17,7 +17,7 @@ use crate::requests::refusal::refuse;
 use crate::results::redacted::reject_redacted;
 use crate::traps::Candidates;
 use backon::{BackoffBuilder, ExponentialBuilder};
-use evidence::import::paste::fill_intervals;
+use evidence::query::variables::fill_intervals;
 use evidence::query::{Query, QuerySpec};
 use futures::future::BoxFuture;
 use intervals::{mentions_interval, refill_intervals};
