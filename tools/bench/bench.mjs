@@ -34,6 +34,7 @@ import { startPainter } from "./paint.mjs";
 import { measureParsing } from "./parsing.mjs";
 import { measureNumbers } from "./numbers.mjs";
 import { measurePatterns } from "./patterns.mjs";
+import { measureProportion } from "./proportion.mjs";
 import { measureReaders } from "./readers.mjs";
 import { measureRecord } from "./record.mjs";
 import { measureReport } from "./report.mjs";
@@ -370,7 +371,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
-  measureFirstLookCpu, measureCompany, measureGrowth, measureReport, measureRecord, measureDemo,
+  measureFirstLookCpu, measureCompany, measureGrowth, measureReport, measureRecord, measureDemo, measureProportion,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -42,6 +42,10 @@ export const GOALS = {
   reportSaveMs: atMost(300),
   reportExportMs: under(3000),
 
+  tenfoldCostRatio: atMost(12),
+  tenfoldPageCpuMs: atMost(400),
+  lateNotificationRatio: atMost(1.5),
+
   writeMs: under(10),
   deliveryMs: atMost(100),
   // An idle server once fitted in this much with its binary, so its heap alone must.
@@ -61,7 +65,7 @@ export const GOALS = {
   chosenReadingRatio: atMost(2),
   largeInputMib: under(512),
 
-  instantQueryRatio: under(0.8),
+  instantQueryRatio: under(0.5),
   rangeQueryRatio: under(0.15),
   episodeComparisonMs: under(300),
   numberCheckMs: atMost(40),
@@ -71,6 +75,7 @@ export const GOALS = {
   traceComparisonMs: under(500),
   largeTraceMs: under(1000),
 
+  drillFirstLookMs: atMost(2000),
   simulatedQueryMs: under(100),
   simulatorMib: under(100),
 };
