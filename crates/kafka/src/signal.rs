@@ -41,6 +41,15 @@ impl Signal {
         }
     }
 
+    /// Like [`Self::of`], but `None` instead of [`Self::Other`]. Pages classify every query of an
+    /// incident, so one that has no part of a known name, even in escapes, is not parsed.
+    pub fn find_known(query: &str) -> Option<Self> {
+        let text = query.to_ascii_lowercase();
+        let parts = ["fetchfollower", "idle", "requestqueuesize", "\\"];
+        let signal = parts.iter().any(|part| text.contains(part)).then(|| Self::of(query));
+        signal.filter(|signal| !matches!(signal, Self::Other(_)))
+    }
+
     /// Classifies a query by its metric names.
     pub fn of(query: &str) -> Self {
         let names = promql::metric_names(query);

@@ -106,7 +106,7 @@ fn is_signal(record: &Evidence) -> bool {
 
 /// Whether the evidence is a default for ranking: a stall signal that covers several brokers.
 pub(super) fn is_ranking_signal(record: &Evidence) -> bool {
-    is_signal(record) && matches_signal(record, |signal| !matches!(signal, Signal::Other(_)))
+    is_signal(record) && matches_signal(record, |_| true)
 }
 
 /// Whether the evidence is a default for assessing brokers: network processor idle time. Queue
@@ -118,23 +118,26 @@ pub(super) fn is_condition_signal(record: &Evidence) -> bool {
 /// Whether the evidence shows broker stalls over time. It must have a single metric, because mixed
 /// samples cannot be told apart.
 pub(super) fn shows_stalls(record: &Evidence) -> bool {
-    let over_time = query_of(record)
-        .is_some_and(|(query, _)| query.ask.is_range() && measures_one_metric(query.ask.text()));
-    over_time
+    let Some((query, _)) = query_of(record) else { return false };
+    query.ask.is_range()
         && is_signal(record)
         && matches_signal(record, |signal| {
             matches!(signal, Signal::FollowerLocalTime | Signal::ProcessorIdle)
         })
+        && measures_one_metric(query.ask.text())
 }
 
 fn measures_one_metric(query: &str) -> bool {
     has_context(query) || promql::metric_names(query).len() == 1
 }
 
+/// `wanted` is asked only about the signals that Inquest knows.
 fn matches_signal(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {
     // Rates of change and sums over brokers have another scale, or no brokers.
     !is_for_queue_map(record)
-        && query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
+        && query_of(record)
+            .and_then(|(query, _)| Signal::find_known(query.ask.text()))
+            .is_some_and(|signal| wanted(&signal))
 }
 
 /// The queue map's queries name the same metrics as a signal, but mix them or count their samples.
