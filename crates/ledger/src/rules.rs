@@ -281,11 +281,6 @@ pub fn has_tested_rival(state: &State, id: HypothesisId) -> bool {
     state.hypotheses.values().any(|other| other.id != id && was_tested(state, other))
 }
 
-/// The claims that depend on a retracted claim, directly or not, and were not reaffirmed.
-pub fn list_dependents(state: &State, retracted: AnyId) -> Vec<AnyId> {
-    RetractionImpact::of(state).affected_by(retracted)
-}
-
 /// The retracted claims that an item depends on and was not reaffirmed despite.
 pub fn find_retraction_warning(state: &State, id: AnyId) -> Option<RetractionWarning> {
     RetractionImpact::of(state).for_item(id)

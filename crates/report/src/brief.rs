@@ -306,8 +306,7 @@ fn list_retractions(state: &State) -> Vec<Block> {
 fn list_flagged(state: &State) -> Vec<Block> {
     let impact = RetractionImpact::of(state);
     let rows = impact
-        .all()
-        .into_iter()
+        .affected()
         .filter_map(|id| Some([id.to_string(), escape_markdown(&item_title(state, id)?)]));
     table(["ID", "Not yet reaffirmed or revised"], rows.collect())
 }

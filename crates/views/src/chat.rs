@@ -7,7 +7,6 @@ use evidence::display::capitalize;
 use evidence::secrets::mask;
 use ledger::id::{AnyId, Slug};
 use ledger::model::state::{AuthoredText, State};
-use ledger::rules::retraction_impact::RetractionImpact;
 use ledger::rules::stale::{
     Invalidation, Purpose, check_live_summary, describe_retractions, list_invalidations,
 };
@@ -52,7 +51,7 @@ fn describe_update(
         return format!("Out of date. {}", spell_out(state, &reasons.join(" ")));
     }
     let text = spell_out(state, &update.text);
-    if describe_retractions(state, &RetractionImpact::of(state), update).is_some() {
+    if describe_retractions(state, update).is_some() {
         return format!("Depends on a retracted claim. It said: {text}");
     }
     match warning {

@@ -8,7 +8,7 @@ use crate::id::AnyId;
 use crate::model::command::ReportField;
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, State};
 use crate::rules::action_status::{ActionStatus, judge_action};
-use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::find_retraction_warning;
 use crate::rules::stale::{StaleSummary, check_live_summary, find_elimination};
 use crate::rules::steps::StepRole;
 use crate::rules::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
@@ -88,8 +88,7 @@ pub(crate) fn draft_final_impact(state: &State) -> String {
 
 /// The sentences in which a drafted status states the explanations and the doubts about them.
 pub(super) fn list_cause_quotes(state: &State) -> Vec<String> {
-    let retractions = RetractionImpact::of(state);
-    let describe = |hypothesis| describe_explanation(state, &retractions, hypothesis);
+    let describe = |hypothesis| describe_explanation(state, hypothesis);
     explanations(state).into_iter().flat_map(describe).collect()
 }
 
@@ -271,11 +270,11 @@ pub fn quote_impact_findings(state: &State) -> impl Iterator<Item = String> {
 /// The first finding about the incident's impact, or else the first observed impact step, which holds
 /// whichever hypothesis is right.
 pub fn draft_impact_statement(state: &State) -> Option<String> {
-    let retractions = RetractionImpact::of(state);
     let others = state.hypotheses.values().map(AsRef::as_ref);
     let others = others.filter(|other: &&Hypothesis| !state.is_retracted(other.id));
     let hypotheses = explanations(state).into_iter().chain(others);
-    let is_sound = |id: AnyId| !state.is_retracted(id) && retractions.for_item(id).is_none();
+    let is_sound =
+        |id: AnyId| !state.is_retracted(id) && find_retraction_warning(state, id).is_none();
     let written = hypotheses.flat_map(|hypothesis| state.steps(hypothesis.id));
     let step = state.list_impact_steps().chain(written).find(|step| {
         step.role == StepRole::Impact
@@ -294,12 +293,11 @@ pub fn draft_impact_statement(state: &State) -> Option<String> {
 
 /// The root causes and the outcome of the latest action. `None` without a cause or a verdict.
 fn draft_status(state: &State) -> Option<Draft> {
-    let retractions = RetractionImpact::of(state);
     let causes = root_causes(state);
     let describe = |cause: &&Hypothesis| {
         let marked = cause.cause.as_ref().map(|(stamp, _)| stamp);
         Draft {
-            text: describe_explanation(state, &retractions, cause).join(" "),
+            text: describe_explanation(state, cause).join(" "),
             seq: state.find_conclusion(cause.id).or(marked).unwrap_or(&cause.noted).seq,
         }
     };
@@ -315,16 +313,14 @@ fn draft_status(state: &State) -> Option<Draft> {
 }
 
 /// Whole sentences. Only a root cause is drafted, but a stored status can quote a leading hypothesis.
-fn describe_explanation(
-    state: &State,
-    retractions: &RetractionImpact,
-    hypothesis: &Hypothesis,
-) -> Vec<String> {
+fn describe_explanation(state: &State, hypothesis: &Hypothesis) -> Vec<String> {
     let id = AnyId::from(hypothesis.id);
     let cause = Statement::of(state, hypothesis).cause;
     let label = if hypothesis.cause.is_some() { ROOT_CAUSE } else { "Leading hypothesis" };
     let mut sentences = vec![format!("{label}: {}", cite(&cause, id))];
-    sentences.extend(retractions.for_item(id).map(|warning| format!("{}.", warning.describe())));
+    sentences.extend(
+        find_retraction_warning(state, id).map(|warning| format!("{}.", warning.describe())),
+    );
     sentences.extend(describe_disputes(state, id));
     sentences
 }

@@ -115,11 +115,6 @@ impl RetractionImpact {
         self.0.get(&id).cloned()
     }
 
-    /// Lists the affected claims in ID order.
-    pub fn all(&self) -> Vec<AnyId> {
-        self.affected().collect()
-    }
-
     /// Returns the retracted dependencies of a text that has no ID. A text that names a pending
     /// action calls for it, and so shares its warning.
     pub fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<RetractionWarning> {

@@ -76,10 +76,9 @@ impl Invalidation<'_> {
 }
 
 pub fn check_summary(state: &State) -> StaleSummary {
-    let impact = RetractionImpact::of(state);
     let check = |written: Option<&AuthoredText>, purpose| {
         let written = written?;
-        let retracted = describe_retractions(state, &impact, written);
+        let retracted = describe_retractions(state, written);
         join_warnings(&list_invalidations(state, written, purpose), retracted)
     };
     StaleSummary {
@@ -108,12 +107,8 @@ fn join_warnings(invalidations: &[Invalidation<'_>], retracted: Option<String>) 
 
 /// A warning about the retracted claims that a text depends on. A claim that the text only
 /// mentions is left out if it was already retracted when the text was written.
-pub fn describe_retractions(
-    state: &State,
-    impact: &RetractionImpact,
-    written: &AuthoredText,
-) -> Option<String> {
-    let mut warning = impact.for_citations(state, &written.cites)?;
+pub fn describe_retractions(state: &State, written: &AuthoredText) -> Option<String> {
+    let mut warning = RetractionImpact::of(state).for_citations(state, &written.cites)?;
     warning.falls.retain(|dependency| {
         let mut mentioned = written.cites.iter().filter(|cite| cite.how == CitationKind::Mentions);
         let is_named = mentioned.any(|cite| cite.id == dependency.claim);

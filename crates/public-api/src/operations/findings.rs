@@ -12,7 +12,7 @@ use crate::streams::StreamClue;
 use ledger::id::{AnyId, EvidenceId, QuestionId};
 use ledger::model::command::{Command, FindingCommand, ItemCommand, RetractionCommand};
 use ledger::model::event::Observed;
-use ledger::rules::list_dependents;
+use ledger::rules::retraction_impact::RetractionImpact;
 use serde::{Deserialize, Serialize};
 use services::batch::Batch;
 use services::meaning::Meaning;
@@ -210,7 +210,7 @@ async fn retract_claim(
     context.refresh().await?;
     // An agent's retraction of a marked root cause is recorded as a contradiction instead.
     let is_retracted = context.state.is_retracted(input.claim);
-    let dependents = list_dependents(&context.state, input.claim).into_iter();
+    let dependents = RetractionImpact::of(&context.state).affected_by(input.claim).into_iter();
     let dependents = dependents
         .filter(|_| is_retracted)
         .filter_map(|id| describe_item(&context, id))

@@ -131,7 +131,7 @@ pub fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow> {
         return written
             .into_iter()
             .map(|step| {
-                let mut row = describe_step(state, &impact, step, &cites);
+                let mut row = describe_step(state, step, &cites);
                 // A step is confirmed with its hypothesis, unless its finding has a flag of its own.
                 if state.affirmed.contains_key(&hypothesis.id.into()) && !row.is_retracted {
                     let mut owners = row.source.into_iter().chain([hypothesis.id.into()]);
@@ -196,12 +196,7 @@ fn list_entry_cites(state: &State, step: &Step, cites: &[Cite]) -> Vec<Cite> {
 }
 
 /// `all_cites` are the citations of all the steps.
-fn describe_step(
-    state: &State,
-    impact: &RetractionImpact,
-    step: Step,
-    all_cites: &[Cite],
-) -> StepRow {
+fn describe_step(state: &State, step: Step, all_cites: &[Cite]) -> StepRow {
     let finding = step.finding.and_then(|id| state.findings.get(&id));
     let mut cited = citations(&step.text);
     cited.extend(step.finding.map(|id| (id.into(), None)));
@@ -231,7 +226,8 @@ fn describe_step(
         occurred: step.at.map(|at| Occurred::point(at, Precision::Minute)),
         text: Prose(text),
         finding: step.finding,
-        is_flagged: is_retracted || impact.for_citations(state, &cites).is_some(),
+        is_flagged: is_retracted
+            || RetractionImpact::of(state).for_citations(state, &cites).is_some(),
         is_retracted,
         is_inferred: step.is_inferred,
         evidence,
