@@ -329,9 +329,7 @@ pub(super) async fn stalls_in(
 ) -> Option<StallEvidence> {
     let state = store.state();
     let score = |record: &Arc<Evidence>| {
-        let is_candidate = is_active(state, record.id)
-            && !other_clusters.contains(&record.id)
-            && shows_stalls(record);
+        let is_candidate = is_active(state, record.id) && !other_clusters.contains(&record.id);
         let (query, series) = query_of(record).filter(|_| is_candidate)?;
         let overlap = query.window.end.min(window.end).0 - query.window.start.max(window.start).0;
         Some((u64::try_from(overlap).ok()?.saturating_mul(series), record.id))
@@ -340,7 +338,11 @@ pub(super) async fn stalls_in(
     let candidates: BTreeSet<(u64, EvidenceId)> =
         state.primary_evidence_except_checks().filter_map(score).collect();
     let mut without_stalls = None;
-    for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
+    let mut best_first = candidates.into_iter().rev();
+    for _ in 0..MAX_SIGNALS_TRIED {
+        let Some((_, id)) = best_first.find(|(_, id)| is_of_kind(state, *id, shows_stalls)) else {
+            break;
+        };
         let Some(assessed) = AssessedSignal::load(store, id).await else { continue };
         let (signal, step_secs) = (assessed.signal.clone(), assessed.step_secs?);
         let stalls = assessed.conditions.list_stalls(step_secs);
@@ -351,6 +353,11 @@ pub(super) async fn stalls_in(
         without_stalls.get_or_insert(stalled);
     }
     without_stalls
+}
+
+/// Telling the kind of a signal parses its query, so it waits until that evidence would be used.
+fn is_of_kind(state: &State, id: EvidenceId, kind: fn(&Evidence) -> bool) -> bool {
+    state.evidence.get(&id).is_some_and(|record| kind(record))
 }
 
 /// The evidence of an incident.
@@ -537,7 +544,9 @@ impl<'a> Loader<'a> {
         wanted: fn(&Evidence) -> bool,
         brokers: usize,
     ) -> Option<SignalSnapshot> {
-        for id in self.list_closest(at, wanted).into_iter().take(MAX_SIGNALS_TRIED) {
+        let mut closest = self.list_closest(at, |_| true).into_iter();
+        for _ in 0..MAX_SIGNALS_TRIED {
+            let id = closest.find(|id| is_of_kind(self.state, *id, wanted))?;
             if let Some(snapshot) =
                 self.load_signal(id, at).await.filter(|snapshot| snapshot.values.len() >= brokers)
             {
