@@ -17,7 +17,6 @@ mod shell;
 mod sources;
 mod times;
 
-pub use crate::query::variables::fill_intervals;
 pub use alert::{
     FiringAlert, parse_severity, rank_severity, read_alert, remove_raw_values, title_alerts,
 };
