@@ -269,8 +269,7 @@ impl State {
                 return None;
             }
         }
-        let [onset, ..] = crate::rules::milestone_times(self);
-        let is_from_person = onset.at.is_some() && self.qualify_onset().is_none();
+        let is_from_person = super::onset(self).is_some() && self.qualify_onset().is_none();
         if alert.onset.or(alert.first_errors).is_none() && !is_from_person {
             return Some("The onset is unknown, so the baseline may hold the fault.");
         }
@@ -296,12 +295,11 @@ impl State {
 
     /// Where the incident's onset comes from, until a person has corrected it.
     pub fn qualify_onset(&self) -> Option<&'static str> {
-        let [onset, ..] = crate::rules::milestone_times(self);
         // An onset that is a timeline entry does not come from the alert.
-        if onset.moment.is_some() {
+        if super::milestone::find_assigned_entry(self, Milestone::Onset).is_some() {
             return None;
         }
-        let onset = onset.at?;
+        let onset = super::onset(self)?;
         let alert = self.alert()?;
         if alert.first_errors == Some(onset) {
             return Some("estimated from the first errors");
