@@ -273,7 +273,7 @@ impl State {
         if alert.onset.or(alert.first_errors).is_none() && !is_from_person {
             return Some("The onset is unknown, so the baseline may hold the fault.");
         }
-        (onset.at? < baseline_end)
+        (super::onset(self)? < baseline_end)
             .then_some("The baseline ends after the onset, so it may hold the fault.")
     }
 
