@@ -136,6 +136,7 @@ pub async fn record_change(
         String::new(),
         occurred.at.rfc3339(),
         occurred.until.map(Micros::rfc3339).unwrap_or_default(),
+        None,
         Some(occurred.precision),
         Some(EntryType::Change),
         None,
