@@ -85,7 +85,9 @@ pub fn measurement_stage(state: &State, action: &Action) -> Option<MeasurementSt
         MeasurementStage::IncludesAction(*other)
     } else if onset(state).is_some_and(|onset| before.start < onset && onset < at) {
         MeasurementStage::IncludesHealthyTime
-    } else if after.end < effect_windows(state, action)?.1.end {
+    } else if after.end < requested_windows(action)?.1.end
+        && after.end < effect_windows(state, action)?.1.end
+    {
         MeasurementStage::Early
     } else {
         MeasurementStage::Final
