@@ -150,6 +150,7 @@ impl Parser {
             return Ok(());
         }
         match self.part {
+            Part::Above if text.is_empty() => {}
             Part::Above => return Err("before the crash"),
             _ if content.is_empty() || self.clock.read_line(content) => {}
             Part::Below => return Err(OTHER_PART),
