@@ -55,6 +55,16 @@ impl<'store> Storage<'store> {
         of_metric.map(|(position, labels)| Series { position, labels })
     }
 
+    /// The series that has exactly these labels.
+    pub(crate) fn find(self, labels: &[Label]) -> Option<Series<'store>> {
+        if read_label(labels, METRIC_NAME).is_empty() {
+            return None;
+        }
+        let all = self.store.series();
+        let position = all.binary_search_by(|own| own.as_slice().cmp(labels)).ok()?;
+        Some(Series { position, labels: all.get(position)? })
+    }
+
     /// The name of each metric, in order.
     fn list_names(self) -> impl Iterator<Item = &'store str> {
         let mut rest = self.store.series();

@@ -215,8 +215,19 @@ fn a_query_that_would_fill_the_memory_is_stopped() {
 
 #[test]
 fn a_query_that_would_read_too_many_samples_is_stopped() {
-    let text = ["count_over_time(clock[100d])"; 100].join(" + ");
-    assert!(matches!(query(&text), Err(Error::TooManySamples)));
+    let calls: Vec<_> =
+        (1..=100).map(|secs| format!("count_over_time(clock[100d] offset {secs}s)")).collect();
+    assert!(matches!(query(&calls.join(" + ")), Err(Error::TooManySamples)));
+}
+
+#[test]
+fn an_instant_query_computes_a_repeated_call_once() {
+    let store = Clocks::new();
+    let text =
+        "count_over_time(clock[1m]) * count_over_time(clock[1m]) + count_over_time(clock[2m])";
+    let answer = store.ask(DAY, queries::query_instant, &[("query", text)]).unwrap();
+    assert_eq!(answer["result"][0]["value"][1], (5 * 5 + 9).to_string());
+    assert_eq!(store.computed.load(Ordering::Relaxed), 5 + 9);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Plans calls of functions. The parser has checked the number and types of their arguments.
 
 use std::f64::consts::PI;
+use std::rc::Rc;
 
 use promql_parser::label::{METRIC_NAME, MatchOp};
 use promql_parser::parser::value::ValueType;
@@ -9,7 +10,9 @@ use rustc_hash::FxHashMap;
 
 use super::dialect::refuse_function;
 use super::labels::{LabelSets, LabelsId, set};
-use super::node::{Element, Node, Vector, evaluate_all, refuse_duplicates, require_distinct};
+use super::node::{
+    Element, Node, SharedCall, Vector, evaluate_all, refuse_duplicates, require_distinct,
+};
 use super::over_time::{self, Input};
 use super::plan::{Planner, is_constant, is_pinned, read_string, strip_parens};
 use super::rank::{self, Order};
@@ -36,7 +39,8 @@ pub(crate) fn plan_scalar(planner: &mut Planner<'_, '_>, call: &Call) -> Result<
 pub(crate) fn plan_vector(planner: &mut Planner<'_, '_>, call: &Call) -> Result<Node<Vector>> {
     let name = call.func.name;
     if let Some(function) = over_time::find(name) {
-        return plan_over_time(planner, call, function);
+        let node = plan_over_time(planner, call, function)?;
+        return Ok(share_result(planner, call, node));
     }
     let mut scalars: Vec<Node<f64>> = plan_scalar_arguments(planner, call)?;
     let mut plan_input = || planner.plan_vector(find_series_argument(call)?);
@@ -178,6 +182,30 @@ fn plan_over_time(
         let keeps_name = name == "last_over_time";
         if keeps_name { Ok(results) } else { unnamer.apply(results, &mut context.labels) }
     }))
+}
+
+/// PromQL has no variables, so queries repeat their calls. Without steps, the first computes for all.
+fn share_result(
+    planner: &mut Planner<'_, '_>,
+    call: &Call,
+    mut node: Node<Vector>,
+) -> Node<Vector> {
+    if planner.step_ms.is_some() {
+        return node;
+    }
+    let calls = &mut planner.context.shared_calls;
+    let earlier = calls.iter().find(|shared| shared.call == *call);
+    let result = earlier.map(|shared| Rc::clone(&shared.result)).unwrap_or_default();
+    calls.push(SharedCall { call: call.clone(), result: Rc::clone(&result) });
+    Node::new(move |context, at_ms| {
+        if let Some(known) = result.get() {
+            context.budget.spend(known.len())?;
+            return Ok(known.clone());
+        }
+        let vector = node.evaluate(context, at_ms)?;
+        context.budget.hold(vector.len() * size_of::<Element>())?;
+        Ok(result.get_or_init(|| vector).clone())
+    })
 }
 
 /// Only a selector has the times of its samples. Any other expression has that of the step.

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 
 use crate::prometheus::budget::Budget;
 use crate::prometheus::error::Result;
-use crate::prometheus::storage::Series;
+use crate::prometheus::storage::{Series, Storage};
 use crate::store::{Label, Labels, read_label};
 
 /// About what an entry costs in a hash table that has just doubled.
@@ -65,54 +65,62 @@ impl LabelsId {
 
 pub struct LabelSets<'store> {
     sets: Vec<LabelSet<'store>>,
-    ids: FxHashMap<LabelSet<'store>, LabelsId>,
-    /// By the position of a series, which several selectors may read.
+    derived: FxHashMap<LabelSet<'store>, LabelsId>,
+    /// By the position of a series. No two have the same labels, so these need no hashing.
     stored: FxHashMap<usize, LabelsId>,
     /// Each of `sets` without the metric's name, once a node has needed it. Most nodes do.
     unnamed: Vec<Option<LabelsId>>,
+    storage: Storage<'store>,
     budget: &'store Budget,
 }
 
 impl<'store> LabelSets<'store> {
-    pub fn new(budget: &'store Budget) -> Self {
+    pub fn new(storage: Storage<'store>, budget: &'store Budget) -> Self {
         let empty = LabelSet::default();
         Self {
             sets: vec![empty.clone()],
-            ids: FxHashMap::from_iter([(empty, LabelsId::EMPTY)]),
+            derived: FxHashMap::from_iter([(empty, LabelsId::EMPTY)]),
             stored: FxHashMap::default(),
             unnamed: vec![None],
+            storage,
             budget,
         }
     }
 
-    #[expect(clippy::indexing_slicing, reason = "`intern` makes every ID, and no set is removed")]
+    #[expect(clippy::indexing_slicing, reason = "`add` makes every ID, and no set is removed")]
     pub fn get(&self, id: LabelsId) -> &LabelSet<'store> {
         &self.sets[id.0]
     }
 
-    pub fn intern(&mut self, labels: impl Into<Cow<'store, [Label]>>) -> Result<LabelsId> {
-        let labels = Rc::new(labels.into());
+    pub fn intern(&mut self, labels: Labels) -> Result<LabelsId> {
+        let labels: LabelSet<'store> = Rc::new(Cow::Owned(labels));
         let next = LabelsId(self.sets.len());
-        let id = *self.ids.entry(labels.clone()).or_insert(next);
-        if id == next {
-            let owned_bytes = match &*labels {
-                Cow::Borrowed(_) => 0,
-                Cow::Owned(labels) => measure(labels),
-            };
-            self.sets.push(labels);
-            self.unnamed.push(None);
-            self.budget.hold(2 * ENTRY_BYTES + size_of::<Option<LabelsId>>() + owned_bytes)?;
+        let id = *self.derived.entry(labels.clone()).or_insert(next);
+        if id != next {
+            return Ok(id);
         }
+        // A function such as `label_replace` can yield the labels of a stored series.
+        let Some(series) = self.storage.find(&labels) else { return self.add(labels) };
+        let id = self.intern_stored(series)?;
+        self.derived.insert(labels, id);
         Ok(id)
     }
 
     pub(crate) fn intern_stored(&mut self, series: Series<'store>) -> Result<LabelsId> {
-        if let Some(known) = self.stored.get(&series.position) {
-            return Ok(*known);
-        }
-        self.budget.hold(ENTRY_BYTES)?;
-        let id = self.intern(series.labels)?;
-        self.stored.insert(series.position, id);
+        let next = LabelsId(self.sets.len());
+        let id = *self.stored.entry(series.position).or_insert(next);
+        if id == next { self.add(Rc::new(Cow::Borrowed(series.labels))) } else { Ok(id) }
+    }
+
+    fn add(&mut self, labels: LabelSet<'store>) -> Result<LabelsId> {
+        let owned_bytes = match &*labels {
+            Cow::Borrowed(_) => 0,
+            Cow::Owned(labels) => measure(labels),
+        };
+        self.budget.hold(2 * ENTRY_BYTES + size_of::<Option<LabelsId>>() + owned_bytes)?;
+        let id = LabelsId(self.sets.len());
+        self.sets.push(labels);
+        self.unnamed.push(None);
         Ok(id)
     }
 

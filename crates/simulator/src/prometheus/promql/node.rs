@@ -2,6 +2,10 @@
 //!
 //! A node is never evaluated at an earlier time than before, so it can forget old samples.
 
+use std::cell::OnceCell;
+use std::rc::Rc;
+
+use promql_parser::parser::Call;
 use rustc_hash::FxHashMap;
 
 use super::labels::{ENTRY_BYTES, IdSet, LabelSets, LabelsId};
@@ -17,11 +21,24 @@ pub struct Context<'store> {
     pub labels: LabelSets<'store>,
     /// For how long after this step the instant selectors keep their results. Each one lowers it.
     pub steady_ms: i64,
+    /// The calls over a range that have one result for the whole query.
+    pub shared_calls: Vec<SharedCall>,
+}
+
+pub struct SharedCall {
+    pub call: Call,
+    pub result: Rc<OnceCell<Vector>>,
 }
 
 impl<'store> Context<'store> {
     pub fn new(storage: Storage<'store>, budget: &'store Budget) -> Self {
-        Self { storage, budget, labels: LabelSets::new(budget), steady_ms: i64::MAX }
+        Self {
+            storage,
+            budget,
+            labels: LabelSets::new(storage, budget),
+            steady_ms: i64::MAX,
+            shared_calls: Vec::new(),
+        }
     }
 }
 
