@@ -111,8 +111,15 @@ async function zoom(page, id) {
   await chartOf(page, id).waitFor();
 }
 
+const expand = (page, line) => page.getByRole("button", { name: `Details of ${line}` }).click();
+
+async function cite(page, line) {
+  await expand(page, line);
+  await page.getByRole("button", { name: `Cite ${line}` }).click();
+}
+
 async function filterForCart(page) {
-  await page.getByRole("button", { name: "Details of E-1:1" }).click();
+  await expand(page, "E-1:1");
   await page.locator(".log-details").getByRole("button", { name: /^Filter for service.*cart/ }).click();
   await result(page, "E-2").waitFor();
 }
@@ -180,11 +187,11 @@ test("a draft reaches no other stream, incident or user of the same browser", as
 test("a filter keeps the citations of a finding, and Back and Forward undo and repeat the filter", async (t) => {
   const { slug, page } = await openLogs(t, "timed");
   const chip = page.getByRole("button", { name: /^Remove filter service/ });
-  await page.getByRole("button", { name: "Cite E-1:2" }).first().click();
+  await cite(page, "E-1:2");
   await filterForCart(page);
   await expectSentence(page, "E-2", "E-1:2 ");
   await sentence(page).fill("E-1:2 comes before");
-  await page.getByRole("button", { name: "Cite E-2:1" }).first().click();
+  await cite(page, "E-2:1");
   await page.waitForURL(/e=E-2/);
   await page.goBack();
   await expectSentence(page, "E-1", "E-1:2 comes before E-2:1 ");
@@ -192,6 +199,7 @@ test("a filter keeps the citations of a finding, and Back and Forward undo and r
   await page.goForward();
   await result(page, "E-2").waitFor();
   await chip.click();
+  await result(page, "E-3").waitFor();
   await page.waitForURL(/e=E-3/);
   await page.goBack();
   await chip.waitFor();
