@@ -12,7 +12,9 @@ use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, Touched, apply};
 use leptos::prelude::*;
 use serde::Deserialize;
+use std::cell::Cell;
 use std::sync::Arc;
+use std::time::Duration;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
 /// What can be done with a loaded state.
@@ -89,7 +91,8 @@ fn receive_entry(live: Live, json: &str) {
     if entry.seq != current + 1 {
         return subscription.restart(live);
     }
-    change(live, |incident| apply(&mut incident.state, &entry));
+    change_quietly(live, |incident| apply(&mut incident.state, &entry));
+    announce_entry(live);
     if !live.past.push(entry) {
         live.fetch_log();
     }
@@ -105,8 +108,31 @@ fn receive_names(live: Live, json: &str) {
     }
 }
 
+/// Updates the views at the first and after the last of the entries that arrive together. One write
+/// can have hundreds, and each update takes time in proportion to the incident.
+fn announce_entry(live: Live) {
+    thread_local! {
+        static ARRIVED: Cell<usize> = const { Cell::new(0) };
+    }
+    if ARRIVED.replace(ARRIVED.get() + 1) > 0 {
+        return;
+    }
+    live.room.notify();
+    let announce_rest = move || {
+        if ARRIVED.take() > 1 {
+            live.room.notify();
+        }
+    };
+    set_timeout(announce_rest, Duration::ZERO);
+}
+
 fn change(live: Live, change: impl FnOnce(&mut LoadedIncident) -> Touched) {
-    live.room.update(|incident| {
+    change_quietly(live, change);
+    live.room.notify();
+}
+
+fn change_quietly(live: Live, change: impl FnOnce(&mut LoadedIncident) -> Touched) {
+    live.room.try_update_untracked(|incident| {
         if let Some(incident) = incident {
             let incident = Arc::make_mut(incident);
             let touched = change(incident);
