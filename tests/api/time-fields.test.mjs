@@ -9,7 +9,7 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 const MINUTE = 60_000;
 const stream = "prometheus";
 const text = "Something happened.";
-let server, page, rest;
+let server, page, rest, token;
 
 before(async () => {
   server = await startPrometheusRoom(async (_, response) => {
@@ -17,7 +17,8 @@ before(async () => {
   });
   const ada = desk(server.address, `${server.ada.cookie}; inquest-zone=Asia/Tokyo`);
   page = (endpoint, fields) => ada.send(endpoint, { slug: server.slug, ...fields });
-  rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`).call;
+  token = createToken(server.data, "Script", { user: "Ada" });
+  rest = restClient(server.address, token, `/incidents/${server.slug}`).call;
 });
 after(() => server?.stop());
 
@@ -83,8 +84,8 @@ const CORRECTIONS = {
     await send("edit-incident", { title: "Corrected", onset: OLD });
     return send("edit-incident", { title: "Corrected", onset });
   },
-  "a step": async (send, at) => {
-    const [hypothesis] = (await send("note-hunch", { text })).ids;
+  "a step": async (send, at, slug) => {
+    const { hypothesis: { id: hypothesis } } = await restClient(server.address, token, `/incidents/${slug}`).call("/hypotheses", { text, tests: [{ refuted_if: "It is up.", stream: "people" }] });
     await send("write-steps", { hypothesis, ...STEP, "steps[0][at]": OLD });
     return send("write-steps", { hypothesis, ...STEP, "steps[0][at]": at });
   },
@@ -93,7 +94,7 @@ const CORRECTIONS = {
 for (const [name, correct] of Object.entries(CORRECTIONS)) {
   test(`the corrected time of ${name} takes the nearest day, and is confirmed in full`, async () => {
     const slug = await server.ada.send("start-incident", { title: "Corrected", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
-    const { hint } = await correct((endpoint, fields) => page(endpoint, { ...fields, slug }), "00:02");
+    const { hint } = await correct((endpoint, fields) => page(endpoint, { ...fields, slug }), "00:02", slug);
     assert.match(hint, /was set to 8 Sep 2026 00:02:00 UTC \(8 Sep 2026 09:02:00 \+09:00\)\./);
     const state = await (await server.ada.get(`/i/${slug}/state`)).text();
     assert.ok(state.includes(`${Date.parse("2026-09-08T00:02Z")}000`));
