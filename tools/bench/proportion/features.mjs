@@ -70,9 +70,8 @@ function writeChat(size) {
 
 const ENTRY_READS = [...list("timeline", "timeline_entry"), file("timeline.svg")];
 
-/** @type {Pick<Feature, "usual" | "writes" | "reads">} */
+/** @type {Pick<Feature, "writes" | "reads">} */
 const RETRACTION = {
-  usual: 100,
   writes: () => [
     refresh("retraction-preview", "&claim=F-1"),
     write("REST", "the retraction", (site) => site.rest("/retractions", { claim: "F-1", reason: drawSentence() })),
@@ -88,8 +87,8 @@ export const FEATURES = {
     add: (site, index) => addFinding(site, index),
     reads: [page("F-1"), page("E-1"), ...list("findings", "finding"), mcp("get_item", { id: "F-1" })],
   },
-  chain: { ...RETRACTION, name: "A retracted chain of citations", add: (site, index) => addFinding(site, index, index ? `F-${index}` : undefined) },
-  fan: { ...RETRACTION, name: "Citations of one retracted finding", add: (site, index) => addFinding(site, index, index ? "F-1" : undefined) },
+  chain: { ...RETRACTION, name: "A retracted chain of citations", usual: 50, add: (site, index) => addFinding(site, index, index ? `F-${index}` : undefined) },
+  fan: { ...RETRACTION, name: "Citations of one retracted finding", usual: 100, add: (site, index) => addFinding(site, index, index ? "F-1" : undefined) },
   hypotheses: {
     name: "Hypotheses with three tests",
     usual: 20,
