@@ -39,7 +39,7 @@ pub use index::{Index, Typed};
 use analysis::framework::series_citations::extract;
 use claims::measurement::{Extracted, Measurement};
 use ledger::id::EvidenceId;
-use quote::Quotes;
+use quote::{Quotable, Quotes};
 use search::Search;
 use service_types::analyses::Draft;
 use service_types::numbers::{CheckedNumber, NumberStatus, Origin, Reason, TracedNumber};
@@ -64,11 +64,12 @@ pub struct Cited {
     pub unreadable: Vec<EvidenceId>,
 }
 
-/// The measurements of a text, in reading order, and what became of each.
+/// The measurements of a text, in reading order, and what became of each. Copies share their
+/// content, because many texts cite the same finding.
 #[derive(Clone)]
 pub struct Check {
-    text: String,
-    entries: Vec<Entry>,
+    text: Arc<Quotable>,
+    entries: Arc<Vec<Entry>>,
 }
 
 /// One measurement, and what became of it.
@@ -280,7 +281,7 @@ impl Check {
         derive::derive_missing(&mut entries, &times, &sources.trusted);
         derive::contradict_shares(text, &mut entries);
         withdraw_contradictions(&mut entries);
-        Self { text: text.to_owned(), entries }
+        Self { text: Arc::new(Quotable::new(text)), entries: Arc::new(entries) }
     }
 
     /// Whether every number is confirmed.
@@ -297,8 +298,9 @@ impl Check {
             let is_absent = own.is_missing() && wider.is_missing() && wider.unsearched.is_empty();
             if own.is_confirmed() || is_absent { own } else { wider }
         };
-        let entries = self.entries.into_iter().zip(wider.entries).map(choose).collect();
-        Self { text: self.text, entries }
+        let [own, wider] = [self.entries, wider.entries].map(Arc::unwrap_or_clone);
+        let entries = own.into_iter().zip(wider).map(choose).collect();
+        Self { text: self.text, entries: Arc::new(entries) }
     }
 
     /// Like [`Self::into_traced`], without the reasons.
@@ -307,6 +309,7 @@ impl Check {
     }
 
     pub fn into_traced(self) -> Vec<TracedNumber> {
-        self.entries.into_iter().filter(Entry::is_listed).map(Entry::into_number).collect()
+        let entries = Arc::unwrap_or_clone(self.entries);
+        entries.into_iter().filter(Entry::is_listed).map(Entry::into_number).collect()
     }
 }

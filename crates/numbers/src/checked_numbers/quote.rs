@@ -17,7 +17,7 @@ use regex::Regex;
 use service_types::analyses::Draft;
 use service_types::numbers::{NumberStatus, Origin};
 use std::ops::Range;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 /// Further repetitions of one sentence are not recognized, which bounds the work for a long text.
 const MAX_REPEATS: usize = 8;
@@ -62,7 +62,7 @@ impl<'a> Quotes<'a> {
             .flat_map(|index| index.drafts.iter().map(move |draft| (draft, index.typed)));
         let of_actions = cited.verdicts.iter().map(|draft| (draft, Typed::Nothing));
         for (draft, typed) in of_results.chain(of_actions) {
-            let passages = text.list_passages(&draft.text).into_iter();
+            let passages = text.list_passages(&Quotable::new(&draft.text)).into_iter();
             quotes.drafts.extend(passages.map(|passage| DraftQuote { passage, draft, typed }));
         }
         for finding in &cited.findings {
@@ -143,6 +143,35 @@ impl Passage {
     }
 }
 
+/// A text that others may repeat. It is divided into sentences once, when the first is compared.
+pub(super) struct Quotable {
+    text: String,
+    sentences: OnceLock<Vec<Sentence>>,
+}
+
+struct Sentence {
+    /// Its place in the whole text.
+    start: usize,
+    skeleton: Skeleton,
+}
+
+impl Quotable {
+    pub fn new(text: &str) -> Self {
+        Self { text: text.to_owned(), sentences: OnceLock::new() }
+    }
+
+    fn list_sentences(&self) -> &[Sentence] {
+        self.sentences.get_or_init(|| {
+            let (mut sentences, mut start) = (Vec::new(), 0);
+            for sentence in split_sentences(&self.text) {
+                sentences.push(Sentence { start, skeleton: Skeleton::of(sentence) });
+                start += sentence.len();
+            }
+            sentences
+        })
+    }
+}
+
 /// The letters and digits of a text, without its spaces, markup and citations. It is the same for
 /// Markdown and for the text that a browser shows.
 #[derive(Default)]
@@ -187,18 +216,15 @@ impl Skeleton {
     }
 
     /// The passages of this text that repeat the start of a sentence of `source`.
-    fn list_passages(&self, source: &str) -> Vec<Passage> {
+    fn list_passages(&self, source: &Quotable) -> Vec<Passage> {
         let mut passages = Vec::new();
-        let mut source_start = 0;
-        for sentence in split_sentences(source) {
-            let original = Self::of(sentence);
+        for Sentence { start: source_start, skeleton: original } in source.list_sentences() {
             let first_end = original.clause_ends.iter().find(|end| **end > 0);
             if let Some(first_clause) = first_end.and_then(|end| original.letters.get(..*end)) {
                 for (start, _) in self.letters.match_indices(first_clause).take(MAX_REPEATS) {
-                    passages.extend(self.follow(start, &original, source_start));
+                    passages.extend(self.follow(start, original, *source_start));
                 }
             }
-            source_start += sentence.len();
         }
         passages
     }

@@ -22,7 +22,7 @@ struct Original<'a> {
 
 /// `None` unless a finding has the number, and it is not missing there.
 pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<NumberMatch> {
-    let entries = findings.iter().flat_map(|check| &check.entries);
+    let entries = findings.iter().flat_map(|check| check.entries.iter());
     let originals: Vec<_> = entries.filter_map(|entry| Original::of(entry, wanted)).collect();
     // Reversed, so that the first of equal ones wins.
     let matches = originals.iter().rev().filter(|original| wanted.matches(original.value));
