@@ -94,7 +94,8 @@ pub(crate) fn FileView(
 
 fn prefers_preview(report: &FileReport, compact: bool) -> bool {
     let is_plain = report.has_text && report.sections.is_empty();
-    matches!(report.kind.as_str(), "entries" | "topics") || compact && is_plain
+    // The preview's entries and the text's lines have the same anchors, so only one can be cited.
+    !report.cites_lines || report.kind == "topics" || compact && is_plain
 }
 
 /// Loads the report, and again whenever the file's settings change.
