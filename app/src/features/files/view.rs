@@ -21,6 +21,8 @@ use leptos::prelude::*;
 use service_types::error::ApiError;
 use service_types::files::{FileLinks, FileReport, FileSettings};
 
+const TOPICS: &str = "topics";
+
 #[component]
 pub(crate) fn FileView(
     evidence: EvidenceId,
@@ -53,6 +55,11 @@ pub(crate) fn FileView(
     let sections =
         move || report.get().map(|report| render_analysis(report, evidence, compact, frames));
     let analysis = move || if shows_preview.get() { preview.run() } else { sections.into_any() };
+    // The preview of a listing is only a chart of its leaders.
+    let caption = move || {
+        let report = report.get().filter(|report| shows_preview.get() && report.kind == TOPICS)?;
+        Some(render_summary(report.summary, report.warnings))
+    };
     let (is_exploring, cited) = (RwSignal::new(false), use_cited_line());
     let viewer = move || {
         let is_wanted = !compact || is_in_drawer() && cited.get().is_some();
@@ -86,7 +93,7 @@ pub(crate) fn FileView(
     view! {
         <div class="stack file-view">
             {facts} {error} {explorer}
-            <div class="stack" hidden=move || is_exploring.get()>{analysis} {viewer}</div>
+            <div class="stack" hidden=move || is_exploring.get()>{caption} {analysis} {viewer}</div>
         </div>
         {dialog}
     }
@@ -95,7 +102,7 @@ pub(crate) fn FileView(
 fn prefers_preview(report: &FileReport, compact: bool) -> bool {
     let is_plain = report.has_text && report.sections.is_empty();
     // The preview's entries and the text's lines have the same anchors, so only one can be cited.
-    !report.cites_lines || report.kind == "topics" || compact && is_plain
+    !report.cites_lines || report.kind == TOPICS || compact && is_plain
 }
 
 /// Loads the report, and again whenever the file's settings change.
@@ -157,13 +164,20 @@ fn render_analysis(
     compact: bool,
     frames: FrameLinks,
 ) -> AnyView {
-    let warnings = report.warnings.into_iter().map(|warning| notice(Tone::Warning, warning));
     let sections = report.sections.into_iter().take(if compact { 1 } else { usize::MAX });
     view! {
-        <p class="prose">{report.summary}</p>
-        {warnings.collect_view()}
+        {render_summary(report.summary, report.warnings)}
         {frames.render_revision()}
         {sections.map(|section| render_section(section, evidence, frames)).collect_view()}
+    }
+    .into_any()
+}
+
+fn render_summary(summary: String, warnings: Vec<String>) -> AnyView {
+    let warnings = warnings.into_iter().map(|warning| notice(Tone::Warning, warning));
+    view! {
+        <p class="prose">{summary}</p>
+        {warnings.collect_view()}
     }
     .into_any()
 }
