@@ -239,7 +239,9 @@ impl LineParser<'_> {
         let tails: Vec<&str> = list_tails(heading).collect();
         if let Some((day, _)) = tails.iter().find_map(|tail| self.parse_date(tail)) {
             (self.base_date, self.previous) = (Some(day), None);
-        } else if let Some((date, _)) = tails.iter().find_map(|it| self.dates.split_ambiguous(it)) {
+        } else if let Some((date, _)) =
+            tails.iter().find_map(|tail| self.dates.split_ambiguous(tail))
+        {
             (self.base_date, self.ambiguous_date) = (None, Some(date.to_owned()));
         }
         if self.read_zone(&tails) {
@@ -294,8 +296,9 @@ impl LineParser<'_> {
         });
         if time.is_err() && self.inherits_offset && self.starts_entry(line) {
             // A bare offset may be the end of a range.
-            let tails =
-                list_tails(rest).take(MAX_PREFIX_WORDS).filter(|it| !it.starts_with(['+', '-']));
+            let tails = list_tails(rest)
+                .take(MAX_PREFIX_WORDS)
+                .filter(|tail| !tail.starts_with(['+', '-']));
             self.read_zone(&tails.collect::<Vec<_>>());
         }
         let time = time?;

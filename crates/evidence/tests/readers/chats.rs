@@ -13,7 +13,10 @@ fn paste(text: &str, day: &str) -> Paste {
 /// Each entry as `time|author|text`.
 fn list_entries(text: &str, day: &str) -> Vec<String> {
     let entries = paste(text, day).entries;
-    entries.iter().map(|it| format!("{}|{}|{}", it.at.short(), it.author, it.text)).collect()
+    entries
+        .iter()
+        .map(|entry| format!("{}|{}|{}", entry.at.short(), entry.author, entry.text))
+        .collect()
 }
 
 fn list_times(text: &str, day: &str) -> Vec<String> {
@@ -22,7 +25,7 @@ fn list_times(text: &str, day: &str) -> Vec<String> {
 
 fn list_skipped(text: &str) -> Vec<String> {
     let skipped = paste(text, "2026-12-14").skipped;
-    skipped.iter().map(|it| format!("{} {}", it.line, it.text)).collect()
+    skipped.iter().map(|skip| format!("{} {}", skip.line, skip.text)).collect()
 }
 
 fn load_chat(name: &str) -> String {

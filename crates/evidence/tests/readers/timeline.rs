@@ -23,8 +23,10 @@ fn read(text: &str, day: &str, zone: &Zone) -> Result<Vec<PastedEntry>, Vec<Skip
 /// Each entry as `time text`, and then each skipped line as `number text: reason`.
 fn describe(text: &str, day: &str) -> Vec<String> {
     let Paste { entries, skipped } = paste(text, day, &Zone::utc());
-    let entries = entries.iter().map(|it| format!("{} {}", it.at.short(), it.text));
-    entries.chain(skipped.iter().map(|it| format!("{} {}: {}", it.line, it.text, it.why))).collect()
+    let entries = entries.iter().map(|entry| format!("{} {}", entry.at.short(), entry.text));
+    entries
+        .chain(skipped.iter().map(|skip| format!("{} {}: {}", skip.line, skip.text, skip.why)))
+        .collect()
 }
 
 /// Returns the UTC time and text of each entry.
@@ -726,7 +728,7 @@ fn entries_beyond_the_limit_are_listed() {
     let Paste { entries, skipped } =
         paste(&"08:10 Fails\n".repeat(502), "2026-04-07", &Zone::utc());
     assert_eq!(entries.len(), 500);
-    assert_eq!(skipped.iter().map(|it| it.line).collect::<Vec<_>>(), [501, 502]);
+    assert_eq!(skipped.iter().map(|skipped| skipped.line).collect::<Vec<_>>(), [501, 502]);
 }
 
 #[test]

@@ -17,7 +17,10 @@ fn list_entries(mut bytes: &[u8]) -> Vec<String> {
 
 fn paste(text: &str) -> Vec<String> {
     let found = parse_paste(text, "2025-03-11".parse().ok(), &Zone::utc(), NOW).entries;
-    found.iter().map(|it| format!("{}|{}|{}", it.at.clock(), it.author, it.text)).collect()
+    found
+        .iter()
+        .map(|entry| format!("{}|{}|{}", entry.at.clock(), entry.author, entry.text))
+        .collect()
 }
 
 #[test]

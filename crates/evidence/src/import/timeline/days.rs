@@ -36,7 +36,8 @@ impl LineParser<'_> {
 
     /// If a paste starts with `Yesterday`, the date that was entered for it tells when it was copied.
     pub(super) fn infer_today(&mut self, blocks: &[Block]) {
-        let first = blocks.iter().find(|it| it.kind == Kind::Entry && self.starts_entry(&it.text));
+        let first =
+            blocks.iter().find(|block| block.kind == Kind::Entry && self.starts_entry(&block.text));
         let age = first.and_then(|first| split_age(strip_approximation(&first.text).1));
         if let Some((entered, (age, _))) = self.base_date.zip(age) {
             self.today = entered.checked_add_days(age).unwrap_or(entered);
@@ -46,8 +47,9 @@ impl LineParser<'_> {
     /// These words also start sentences, so they count only alone or before a time.
     fn parse_named_day<'a>(&self, text: &'a str) -> Option<(NaiveDate, &'a str)> {
         let text = Some(text).filter(|text| text.starts_with(char::is_uppercase))?;
-        let text =
-            ["on", "the"].into_iter().fold(text, |it, word| strip_word(it, word).unwrap_or(it));
+        let text = ["on", "the"]
+            .into_iter()
+            .fold(text, |rest, word| strip_word(rest, word).unwrap_or(rest));
         let (day, rest) = if let Some((age, rest)) = split_age(text) {
             (self.today.checked_sub_days(age)?, rest)
         } else if let Some(rest) = split_word(text, "next day") {

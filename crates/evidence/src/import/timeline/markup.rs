@@ -29,7 +29,8 @@ pub(super) fn strip_markup(line: &str, parser: &LineParser<'_>) -> String {
 pub(super) fn strip_hard_break(line: &str) -> Option<&str> {
     let text = line.trim_end();
     // The backslash that ends `C:\spool\` is text.
-    let is_in_path = |before: &str| before.rsplit(' ').next().is_some_and(|it| it.contains('\\'));
+    let is_in_path =
+        |before: &str| before.rsplit(' ').next().is_some_and(|word| word.contains('\\'));
     text.strip_suffix('\\')
         .filter(|before| !is_in_path(before))
         .or_else(|| BREAK_TAGS.iter().find_map(|tag| text.strip_suffix(tag)))

@@ -45,7 +45,9 @@ impl<'a> Header<'a> {
             Some(header) if header.name.is_empty() => header.clock.and(Some(header)),
             Some(header) if parser.starts_entry(line.text) || !is_name(header.name) => None,
             Some(header) => Some(header),
-            None => Self::parse_below_name(line, lines.get(1).filter(|it| !it.is_code)?, parser),
+            None => {
+                Self::parse_below_name(line, lines.get(1).filter(|next| !next.is_code)?, parser)
+            }
         }?;
         let name = Some(strip_badges(header.name)).filter(|name| !name.is_empty());
         (header.clock.is_some() || line.follows_gap)
@@ -60,7 +62,7 @@ impl<'a> Header<'a> {
     fn has_badge_of(&self, above: &Line<'_>) -> bool {
         let word = self.name;
         let is_mark =
-            word.len() >= MIN_BADGE_LETTERS && word.bytes().all(|it| it.is_ascii_uppercase());
+            word.len() >= MIN_BADGE_LETTERS && word.bytes().all(|byte| byte.is_ascii_uppercase());
         word == APP_BADGE || is_emoji(word) || is_mark && self.is_certain && above.follows_gap
     }
 
@@ -113,8 +115,11 @@ impl<'a> Header<'a> {
             _ if !next.follows_gap && time.has_badge_of(line) => true,
             _ => return None,
         };
-        let signs =
-            [is_capitalized(name), line.follows_gap, time.clock.is_some_and(|it| it.has_meridiem)];
+        let signs = [
+            is_capitalized(name),
+            line.follows_gap,
+            time.clock.is_some_and(|clock| clock.has_meridiem),
+        ];
         // Any one of these signs is also common in the last line of a message.
         let is_likely = time.clock.is_some()
             && is_short(name)
@@ -153,7 +158,7 @@ fn is_name(text: &str) -> bool {
 
 /// Removes emphasis, and the status or badge after a name.
 fn strip_badges(name: &str) -> &str {
-    let status = name.find(':').and_then(|start| name.get(start..)).filter(|it| is_emoji(it));
+    let status = name.find(':').and_then(|start| name.get(start..)).filter(|rest| is_emoji(rest));
     let name = status.and_then(|status| name.strip_suffix(status)).unwrap_or(name);
     name.strip_suffix(APP_BADGE).unwrap_or(name).trim_matches(['*', ' '])
 }
