@@ -50,6 +50,8 @@ export function findClippedText() {
     if (!node.data.trim() || parent.closest("svg, .flame-graph") || !parent.checkVisibility({ visibilityProperty: true })) continue;
     // A mark of the time axis has only the room up to the next one, and a tooltip has its text.
     if (parent.matches("[title] > .axis-label")) continue;
+    // A stream's record gives each query one line, with a tooltip and a link to the whole.
+    if (parent.matches(".record-source code[title]")) continue;
     // The label of a short period wraps wholly out of view, so that no part of a number shows.
     if (parent.matches(".axis-period > b") && parent.offsetTop >= parent.parentElement.clientHeight) continue;
     const range = document.createRange();
