@@ -98,7 +98,7 @@ async function measureSize(feature, size) {
   const reader = cleanup.use(await connect({ ...server, pid: Number(server.pid) }, { ...access, slug: writer.slug }));
   for (const { through, name, measure } of [...COMMON_CALLS, ...(feature.reads ?? [])]) {
     costs.push({ through, name, ms: await measure(reader) });
-    // A command starts anew each time.
+    // Each command is a new process, so a repeat would cost the same.
     if (through !== "Command line") costs.push({ through, name: `${name}, again`, ms: await measure(reader) });
   }
   return { size, costs, peakMib: await readPeakMib(server.pid) };
